@@ -7,8 +7,8 @@ use std::str::FromStr;
 
 use blst::{BLST_ERROR, min_sig};
 use boxoffice_ledger::ids::hex_bytes;
-use boxoffice_ledger::merkle::sha256;
-use boxoffice_ledger::queue::drand::Signature;
+use boxoffice_ledger::model::merkle::sha256;
+use boxoffice_ledger::model::queue::drand::Signature;
 
 /// The domain separation tag with which a round is hashed to the curve.
 pub const DOMAIN: &[u8] = b"BLS_SIG_BLS12381G1_XMD:SHA-256_SSWU_RO_NUL_";

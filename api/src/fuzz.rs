@@ -2,19 +2,21 @@
 //! breaks an invariant. [`seeds`] returns valid input to start with.
 
 use axum::http::{HeaderName, HeaderValue, Request, Uri};
-use boxoffice_ledger::change::ChangeId;
 use boxoffice_ledger::ids::{EventId, HoldId, MediaHash, OrderId, PerformerId, PersonId, TicketId, UserId, VenueId};
+use boxoffice_ledger::model::change::ChangeId;
 
 use crate::auth::Tokens;
+use crate::auth::api_key;
+use crate::auth::pass::{Pass, Passes};
 use crate::backend::{Caller, Revision};
-use crate::check::{self, Check};
 use crate::config::Network;
-use crate::cursor::Cursors;
-use crate::json;
-use crate::pass::{Pass, Passes};
+use crate::endpoint::{authenticate, extract};
+use crate::http::check::{self, Check};
+use crate::http::cursor::Cursors;
+use crate::http::idempotency;
+use crate::http::json;
 use crate::route::ROUTES;
-use crate::route::price_policy::PricePolicyBody;
-use crate::{api_key, authenticate, extract, idempotency};
+use crate::route::booking::price_policy::PricePolicyBody;
 
 const SECRET: [u8; 32] = [7; 32];
 const NOW_US: u64 = 1_790_000_000_000_000;

@@ -5,9 +5,9 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use boxoffice_ledger::ids::{EventId, PlanHash};
+use boxoffice_ledger::model::plan::{AreaIndex, Plan, PlanIndex, Row, Seat, SeatIndex, Section, SectionIndex};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::Rejection;
-use boxoffice_ledger::plan::{AreaIndex, Plan, PlanIndex, Row, Seat, SeatIndex, Section, SectionIndex};
 
 use crate::backend::{Backend, BackendResult, Context, Failure, Freshness};
 use crate::cache::Cache;

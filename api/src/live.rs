@@ -20,14 +20,14 @@ use std::time::{Duration, Instant};
 
 use boxoffice_cluster_config::request_tag::RequestTag;
 use boxoffice_cluster_config::vital;
-use boxoffice_ledger::change::Change;
 use boxoffice_ledger::command::EventViews;
 use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::model::change::Change;
 use parking_lot::RwLock;
 use tokio::sync::watch;
 
 use crate::backend::{Backend, BackendResult, Context, Failure, Freshness, Owner};
-use crate::event_version::EventVersions;
+use crate::pages::event_version::EventVersions;
 pub(crate) use feed::Subscription;
 use feed::{Feed, Item};
 

@@ -12,7 +12,7 @@ use serde_json::{Map, Value, json};
 
 use crate::endpoint::schemas::Schemas;
 use crate::endpoint::{Access, BodyKind, Key, Route, Verb};
-use crate::error::Code;
+use crate::http::error::Code;
 use crate::route::ROUTES;
 
 const ABOUT: &str = "Events, seats, holds, orders and tickets of a boxoffice cluster. Send requests to any node.\n\n\
@@ -152,11 +152,11 @@ fn security_schemes() -> Value {
             "description": "An API key from POST /key. Each operation lists the minimum role of the key's owner, and the scope of the key.",
         },
         "session": {
-            "type": "apiKey", "in": "cookie", "name": crate::authenticate::SESSION_COOKIE,
+            "type": "apiKey", "in": "cookie", "name": crate::endpoint::authenticate::SESSION_COOKIE,
             "description": "The access token of the web page. Changes are accepted only from the site's own pages.",
         },
         "refresh": {
-            "type": "apiKey", "in": "cookie", "name": crate::authenticate::REFRESH_COOKIE,
+            "type": "apiKey", "in": "cookie", "name": crate::endpoint::authenticate::REFRESH_COOKIE,
             "description": "The refresh token of the web page. It works once, is sent only to /session, and is not readable by scripts.",
         },
     })

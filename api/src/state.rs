@@ -6,24 +6,24 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use axum::http::{HeaderMap, HeaderName, HeaderValue};
 use boxoffice_ledger::time::Timestamp;
 
-use crate::audit_denials::Denials;
 use crate::auth::Tokens;
+use crate::auth::audit_denials::Denials;
+use crate::auth::pass::Passes;
 use crate::backend::{Backend, Grant};
-use crate::compression::Packed;
 use crate::config::ApiConfig;
-use crate::content_policy::ContentPolicies;
-use crate::cursor::Cursors;
-use crate::headers::short_value;
-use crate::idempotency::Requests;
+use crate::http::compression::Packed;
+use crate::http::cursor::Cursors;
+use crate::http::headers::short_value;
+use crate::http::idempotency::Requests;
+use crate::http::request_log::RequestLog;
 use crate::layout::PriceLists;
 use crate::limits::Limits;
+use crate::limits::visitor::VisitorMarks;
 use crate::live::Hub;
 use crate::metrics::Metrics;
-use crate::page_cache::PageCache;
-use crate::pass::Passes;
-use crate::queue_page::QueuePages;
-use crate::request_log::RequestLog;
-use crate::visitor::VisitorMarks;
+use crate::pages::content_policy::ContentPolicies;
+use crate::pages::page_cache::PageCache;
+use crate::pages::queue_page::QueuePages;
 
 /// Header with the id of a request.
 pub const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");

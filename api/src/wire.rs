@@ -4,14 +4,14 @@ use std::borrow::Cow;
 use std::fmt::{self, Display};
 use std::str::FromStr;
 
-use boxoffice_ledger::change::ChangeId;
 use boxoffice_ledger::ids::{
     AttemptId, BackupId, EventId, HoldId, KeyId, MediaHash, OrderId, PerformerId, PersonId, PlanHash, RefundId, SessionId, TicketId,
     UserId, VenueId, WebhookId,
 };
-use boxoffice_ledger::merkle::Hash;
+use boxoffice_ledger::model::change::ChangeId;
+use boxoffice_ledger::model::merkle::Hash;
+use boxoffice_ledger::model::queue::drand;
 use boxoffice_ledger::money::Currency;
-use boxoffice_ledger::queue::drand;
 use boxoffice_ledger::time::Timestamp;
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::Error as _;
@@ -232,8 +232,8 @@ impl TextForm for CurrencyCode {
 mod tests {
     use boxoffice_ledger::audit::AuditAction;
     use boxoffice_ledger::command::{Role, Scope};
+    use boxoffice_ledger::model::tickets::ScanReason;
     use boxoffice_ledger::states::HoldState;
-    use boxoffice_ledger::tickets::ScanReason;
 
     use super::*;
 

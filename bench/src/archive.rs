@@ -14,13 +14,13 @@ use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::time::Millis;
-use boxoffice_node::archive::season::Season;
+use boxoffice_node::testing::season::Season;
 use clap::{Args, ValueEnum};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 use crate::Output;
-use crate::report::own_cpu_us;
+use crate::booking::report::own_cpu_us;
 use crate::setup::Cluster;
 
 /// The shape of a national seller's year: 100 M tickets in 40 M orders, 1 M events and 10 M accounts.

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
-use boxoffice_api::bare_handler::{self, FixedResponse};
+use boxoffice_api::server::bare_handler::{self, FixedResponse};
 use boxoffice_ledger::command::Role;
 use bytes::Bytes;
 use clap::Args;
@@ -18,9 +18,9 @@ use tokio::runtime::{Builder, Runtime};
 use tokio::task::LocalSet;
 
 use super::Output;
-use super::client::Client;
-use super::connection::Connection;
-use super::report::{Cost, cpu_us_of_threads};
+use super::booking::report::{Cost, cpu_us_of_threads};
+use super::http::client::Client;
+use super::http::connection::Connection;
 use super::setup::Cluster;
 
 /// The timeout of a response.
@@ -89,10 +89,10 @@ impl Bench {
     /// # Errors
     /// When the configuration cannot be read.
     pub fn open(args: &CompareArgs) -> anyhow::Result<Self> {
-        boxoffice_node::files::raise_limit();
+        boxoffice_node::process::files::raise_limit();
         let endpoints: Vec<String> = args.endpoint.iter().cloned().collect();
         let cluster = Cluster::open(&args.config, &endpoints)?;
-        let threads = cluster.config.threads.for_cores(boxoffice_node::scheduling::cores()).http;
+        let threads = cluster.config.threads.for_cores(boxoffice_node::process::scheduling::cores()).http;
         let node = cluster.endpoints.first().context("the configuration has no member")?.clone();
         Ok(Self {
             operator: cluster.clients(Role::Operator)?.remove(0),

@@ -12,35 +12,20 @@
 //!   from its recorded inputs.
 
 pub mod archive;
-mod backups;
-pub mod client;
+pub mod booking;
 pub mod compare;
-pub mod connection;
-mod delivery;
-pub mod listings;
+pub mod http;
 pub mod live;
-pub mod load;
 pub mod mix;
-mod overload;
-mod prices;
 pub mod read;
-pub mod record;
 pub mod records;
-pub mod report;
 pub mod rng;
 pub mod rush;
 pub mod scale;
-mod schedule;
 pub mod search;
 pub mod seating_plan;
-pub mod sender;
 pub mod setup;
-pub mod socket;
-pub mod verify;
-pub mod watch;
 
-#[cfg(test)]
-mod relevance;
 #[cfg(test)]
 mod tests;
 
@@ -52,8 +37,8 @@ use std::time::Duration;
 use boxoffice_ledger::command::Role;
 use clap::{Args, Subcommand, ValueEnum};
 
-use load::{Arrivals, Progress, Workload};
-use report::{Cost, Run};
+use booking::load::{Arrivals, Progress, Workload};
+use booking::report::{Cost, Run};
 use setup::Cluster;
 
 use boxoffice_node::new_id;
@@ -75,7 +60,7 @@ enum Benchmark {
     Book(BookArgs),
     /// Send twice as many buyers as the cluster can serve.
     #[command(after_help = "Example:\n  boxoffice bench overload --config node.toml")]
-    Overload(overload::OverloadArgs),
+    Overload(booking::overload::OverloadArgs),
     /// Read an event page and a seat map, compared with a bare handler that sends the same bytes.
     #[command(after_help = "Example:\n  boxoffice bench read --config node.toml")]
     Read(read::ReadArgs),
@@ -178,7 +163,7 @@ struct BookArgs {
 pub fn run(args: &BenchArgs, start: scale::Start) -> anyhow::Result<ExitCode> {
     match &args.what {
         Benchmark::Book(args) => book(args),
-        Benchmark::Overload(args) => overload::run(args).map(|()| ExitCode::SUCCESS),
+        Benchmark::Overload(args) => booking::overload::run(args).map(|()| ExitCode::SUCCESS),
         Benchmark::Read(args) => read::run(args).map(|()| ExitCode::SUCCESS),
         Benchmark::Search(args) => search::run(args).map(|()| ExitCode::SUCCESS),
         Benchmark::Live(args) => live::run(args).map(|clean| if clean { ExitCode::SUCCESS } else { ExitCode::from(EXIT_VIOLATION) }),
@@ -214,7 +199,7 @@ fn run_once(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &BookArg
     let run = new_id::entropy() as u64;
     let (mut coordinator, mut nodes) = (cluster.clients(Role::Coordinator)?.remove(0), cluster.clients(Role::Operator)?);
     let rate = (args.mode == Loop::Open).then_some(args.rate);
-    let terms = if moving { prices::demand(price) } else { serde_json::Value::Null };
+    let terms = if moving { booking::prices::demand(price) } else { serde_json::Value::Null };
     let event = runtime.block_on(setup::put_on_sale_with(&mut coordinator, args.seats, price, terms))?;
     let workload = Workload {
         endpoints: cluster.endpoints.clone(),
@@ -230,27 +215,27 @@ fn run_once(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &BookArg
     };
     let (group, mut holder) = runtime.block_on(cluster.holder_of(&event))?;
     let before = runtime.block_on(Cost::read(&mut nodes))?;
-    let own_before = report::own_cpu_us()?;
-    let backups = args.backups.then(|| backups::Backups::start(cluster)).transpose()?;
+    let own_before = booking::report::own_cpu_us()?;
+    let backups = args.backups.then(|| booking::backups::Backups::start(cluster)).transpose()?;
     let progress = Arc::new(Progress::default());
     let (tally, measured) = std::thread::scope(|scope| {
-        let measuring = scope.spawn(|| runtime.block_on(delivery::measure(cluster, &event, args.seats, &progress)));
-        let tally = load::run(&workload, &progress);
+        let measuring = scope.spawn(|| runtime.block_on(booking::delivery::measure(cluster, &event, args.seats, &progress)));
+        let tally = booking::load::run(&workload, &progress);
         progress.stop();
         (tally, measuring.join())
     });
     let (mut tally, (delays, sales)) = (tally?, measured.map_err(|_| anyhow::anyhow!("a buyer panicked"))??);
     tally.sales.extend(sales);
-    runtime.block_on(delivery::finish(&mut holder, group))?;
-    let own_cpu_us = report::own_cpu_us()?.saturating_sub(own_before);
+    runtime.block_on(booking::delivery::finish(&mut holder, group))?;
+    let own_cpu_us = booking::report::own_cpu_us()?.saturating_sub(own_before);
     let cost = runtime.block_on(Cost::read(&mut nodes))?.since(before);
-    let backups = backups.map(backups::Backups::end).transpose()?;
-    let mut violations = runtime.block_on(verify::check(&mut nodes, &event, args.seats as usize, &tally))?;
+    let backups = backups.map(booking::backups::Backups::end).transpose()?;
+    let mut violations = runtime.block_on(booking::verify::check(&mut nodes, &event, args.seats as usize, &tally))?;
     if moving {
-        violations.extend(runtime.block_on(prices::check(&cluster.endpoints, &event))?);
+        violations.extend(runtime.block_on(booking::prices::check(&cluster.endpoints, &event))?);
     }
     if let Some(path) = &args.record {
-        runtime.block_on(prices::record(&cluster.endpoints, coordinator.token(), &event, path))?;
+        runtime.block_on(booking::prices::record(&cluster.endpoints, coordinator.token(), &event, path))?;
     }
     Ok(Run { event, clients, rate, payment, tally, delays, cost, own_cpu_us, backups, violations })
 }

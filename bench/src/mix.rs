@@ -27,9 +27,9 @@ use serde_json::{Value, json};
 use strum::IntoStaticStr;
 use tokio::task::LocalSet;
 
-use super::client::Client;
-use super::connection::Connection;
-use super::load::{self, Arrivals, Progress, Tally, Workload};
+use super::booking::load::{self, Arrivals, Progress, Tally, Workload};
+use super::http::client::Client;
+use super::http::connection::Connection;
 use super::setup::{self, Cluster};
 use super::{EXIT_VIOLATION, Output};
 use boxoffice_node::new_id;

@@ -4,8 +4,8 @@ use boxoffice_ledger::command::Role;
 use clap::Args;
 use serde_json::json;
 
-use super::client::Client;
 use super::compare::{Bench, CompareArgs};
+use super::http::client::Client;
 use super::setup;
 use boxoffice_node::new_id;
 

@@ -15,8 +15,8 @@ use clap::Args;
 use futures::future::try_join_all;
 use serde_json::json;
 
-use crate::client::Client;
-use crate::load::{self, Arrivals, Workload};
+use crate::booking::load::{self, Arrivals, Workload};
+use crate::http::client::Client;
 use crate::seating_plan::SEATS_MAX;
 use crate::setup::{self, Cluster};
 

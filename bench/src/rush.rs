@@ -41,8 +41,8 @@ use tokio::task::{LocalSet, spawn_local};
 use tokio::time::sleep;
 
 use super::Output;
-use super::client::Client;
-use super::report::own_cpu_us;
+use super::booking::report::own_cpu_us;
+use super::http::client::Client;
 use super::setup::Cluster;
 use boxoffice_node::new_id;
 use crowd::Crowd;
@@ -120,7 +120,7 @@ fn speed(text: &str) -> Result<f64, String> {
 /// # Errors
 /// When the cluster cannot be reached or prepared, or a fault cannot be caused.
 pub fn run(args: &RushArgs, config: &Path, own: Option<Arc<dyn Machines>>) -> anyhow::Result<ExitCode> {
-    boxoffice_node::files::raise_limit();
+    boxoffice_node::process::files::raise_limit();
     let machines = own.or_else(|| args.on_fault.clone().map(|program| Arc::new(Program(program)) as Arc<dyn Machines>));
     ensure!(args.fault.is_empty() || machines.is_some(), "--fault needs --own or --on-fault");
     let cluster = Rc::new(Cluster::open(config, &[])?);

@@ -6,19 +6,19 @@ use std::time::Duration;
 
 use anyhow::{Context, bail};
 use boxoffice_api::auth::Tokens;
+use boxoffice_api::auth::pass::Passes;
 use boxoffice_api::backend::Caller;
-use boxoffice_api::pass::Passes;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::{EventId, UserId};
 use serde_json::json;
 
-use super::client::Client;
-use super::load::Buyer;
+use super::booking::load::Buyer;
+use super::http::client::Client;
 use super::seating_plan;
 use boxoffice_node::new_id;
-use boxoffice_node::secret;
+use boxoffice_node::process::secret;
 
 /// The validity of the run's tokens.
 const TOKEN_TTL: Duration = Duration::from_secs(24 * 3600);
@@ -39,7 +39,7 @@ impl Cluster {
     /// # Errors
     /// When the configuration or the secret cannot be read.
     pub fn open(config: &Path, endpoints: &[String]) -> anyhow::Result<Self> {
-        let config = boxoffice_node::settings::read(config)?;
+        let config = boxoffice_node::process::settings::read(config)?;
         let secret = secret::read(&config.secret_file)?;
         let members = config.members.iter().map(|member| member.http.clone());
         let urls: Vec<String> = if endpoints.is_empty() { members.collect() } else { endpoints.to_vec() };

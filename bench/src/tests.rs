@@ -6,7 +6,7 @@ use std::net::{TcpListener, TcpStream};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use super::load::{Arrivals, Buyer, Progress, Tally, Workload, run};
+use super::booking::load::{Arrivals, Buyer, Progress, Tally, Workload, run};
 
 /// The fake server's seats and remembered outcomes.
 #[derive(Default)]

@@ -8,10 +8,10 @@ use boxoffice_ledger::ids::EventId;
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 
+use crate::cluster::coverage::{self, Reached, Survey};
 use crate::connection::Connection;
-use crate::coverage::{self, Reached, Survey};
-use crate::exit;
-use crate::output::{Output, cell, table};
+use crate::terminal::exit;
+use crate::terminal::output::{Output, cell, table};
 
 /// Works with the archive.
 #[derive(Subcommand)]

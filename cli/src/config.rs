@@ -9,8 +9,8 @@ use boxoffice_cluster_config::sources::{REQUIRED, variable_of};
 use clap::{Args, Subcommand};
 use serde_json::{Map, Value, json};
 
-use super::output::{Output, flatten, table};
-use boxoffice_node::settings;
+use super::terminal::output::{Output, flatten, table};
+use boxoffice_node::process::settings;
 
 /// Works with configuration files.
 #[derive(Subcommand)]
@@ -55,10 +55,10 @@ pub fn run(command: ConfigCommand) -> anyhow::Result<ExitCode> {
 fn check(path: &std::path::Path) -> anyhow::Result<ExitCode> {
     let config = settings::for_this_machine(&settings::sources(path)?)?;
     crate::traces::check_environment()?;
-    boxoffice_node::secret::read(&config.secret_file)?;
-    boxoffice_node::payment::open(&config)?;
+    boxoffice_node::process::secret::read(&config.secret_file)?;
+    boxoffice_node::payments::open(&config)?;
     boxoffice_node::open_mailer(&config)?;
-    for exposed in boxoffice_node::permissions::exposed(&config) {
+    for exposed in boxoffice_node::process::permissions::exposed(&config) {
         eprintln!("note: {exposed}, so other users have access: run chmod go= on it");
     }
     if let Some(warning) = boxoffice_node::check_beacon(&config.beacon)? {
@@ -66,7 +66,7 @@ fn check(path: &std::path::Path) -> anyhow::Result<ExitCode> {
     }
     boxoffice_node::backup::location::Location::of_config(&config.backup, &config.data_dir)?;
     config.media.s3.as_ref().map(boxoffice_node::media::open_bucket).transpose()?;
-    for note in boxoffice_node::certificates::check(&config)? {
+    for note in boxoffice_node::cluster::certificates::check(&config)? {
         eprintln!("note: {note}");
     }
     eprintln!("{} is valid: node {} of cluster {}, {} members", path.display(), config.node.0, config.cluster, config.members.len());

@@ -12,8 +12,8 @@ use serde_json::{Value, json};
 use file::is_name;
 pub use file::{Context, Contexts};
 
-use super::list::{Columns, print_list};
-use super::output::Output;
+use super::terminal::list::{Columns, print_list};
+use super::terminal::output::Output;
 
 /// Works with contexts.
 #[derive(Subcommand)]

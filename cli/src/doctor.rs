@@ -18,12 +18,12 @@ use strum::IntoStaticStr;
 
 use super::cluster::bootstrap;
 use super::connection::Connection;
-use super::exit;
-use super::output::{Output, table};
-use boxoffice_node::settings;
+use super::terminal::exit;
+use super::terminal::output::{Output, table};
+use boxoffice_node::process::settings;
 
 /// The number of files and sockets that a node may have open. Below `FILES_FAIL`, a node cannot reserve the 4,096 that it needs for itself
-/// (`boxoffice_node::files`).
+/// (`boxoffice_node::process::files`).
 const FILES_WARN: f64 = 16_384.0;
 const FILES_FAIL: f64 = 8_192.0;
 const FILES_ADVICE: &str = "raise LimitNOFILE of its service: each client connection needs a file descriptor";

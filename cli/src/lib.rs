@@ -1,39 +1,22 @@
 //! The command line interface, one file per command. stdout is for data, stderr for everything else.
 
+mod accounts;
 mod archive;
 mod backup;
-mod check;
+pub mod booking;
+pub mod catalog;
 mod cluster;
 mod completions;
 mod config;
 mod connection;
 mod context;
-mod coverage;
-mod demo;
 mod dev;
 mod doctor;
-pub mod event;
-mod exit;
-mod hold;
-mod import;
-mod input;
-mod list;
-mod log;
-mod output;
-pub mod price;
 mod queue;
-mod replay;
-mod rush;
-mod sandbox;
-mod scale;
 mod serve;
-mod ticket;
-mod token;
-mod top;
+mod terminal;
+mod tickets;
 mod traces;
-mod user;
-mod venue;
-mod write;
 
 use std::process::ExitCode;
 
@@ -45,7 +28,7 @@ const ABOUT: &str = "A ticketing cluster in one binary: seats are never sold twi
 const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), " (", env!("BOXOFFICE_COMMIT"), ")");
 
 #[derive(Parser)]
-#[command(name = "boxoffice", bin_name = "boxoffice", version = VERSION, about = ABOUT, after_help = exit::EXIT_CODES)]
+#[command(name = "boxoffice", bin_name = "boxoffice", version = VERSION, about = ABOUT, after_help = terminal::exit::EXIT_CODES)]
 struct Cli {
     #[command(subcommand)]
     command: Command,
@@ -58,27 +41,27 @@ enum Command {
     /// Run one node of a cluster.
     Serve(serve::ServeArgs),
     /// Run a payment provider for tests and development. No money moves.
-    SandboxProvider(sandbox::SandboxArgs),
+    SandboxProvider(dev::sandbox::SandboxArgs),
     /// Print an access token signed with the cluster secret.
-    Token(token::TokenArgs),
+    Token(accounts::token::TokenArgs),
     /// Print a new cluster secret.
     #[command(after_help = "Example:\n  boxoffice secret > /etc/boxoffice/secret")]
     Secret,
     /// Check the ledgers for broken invariants, or compare payments with the provider.
     #[command(subcommand)]
-    Check(check::CheckCommand),
+    Check(cluster::check::CheckCommand),
     /// Check and show configuration files.
     #[command(subcommand)]
     Config(config::ConfigCommand),
     /// Read the log of a group.
     #[command(subcommand)]
-    Log(log::LogCommand),
+    Log(cluster::log::LogCommand),
     /// Check this machine and a cluster for problems, and say how to fix them.
     Doctor(doctor::DoctorArgs),
     /// Show live statistics of a cluster: nodes, leaders, rates, queues.
-    Top(top::TopArgs),
+    Top(cluster::top::TopArgs),
     /// Rebuild the state of a group at a point in time.
-    Replay(replay::ReplayArgs),
+    Replay(cluster::replay::ReplayArgs),
     /// Create a cluster, show its status, add and remove nodes.
     #[command(subcommand)]
     Cluster(cluster::ClusterCommand),
@@ -98,28 +81,28 @@ enum Command {
     Archive(archive::ArchiveCommand),
     /// Manage events.
     #[command(subcommand)]
-    Event(event::EventCommand),
+    Event(catalog::event::EventCommand),
     /// Manage venues.
     #[command(subcommand)]
-    Venue(venue::VenueCommand),
+    Venue(catalog::venue::VenueCommand),
     /// Manage accounts.
     #[command(subcommand)]
-    User(user::UserCommand),
+    User(accounts::user::UserCommand),
     /// Hold seats and pay for them.
     #[command(subcommand)]
-    Hold(hold::HoldCommand),
+    Hold(booking::hold::HoldCommand),
     /// Manage tickets.
     #[command(subcommand)]
-    Ticket(ticket::TicketCommand),
+    Ticket(tickets::TicketCommand),
     /// Show, verify and simulate dynamic prices.
     #[command(subcommand)]
-    Price(price::PriceCommand),
+    Price(booking::price::PriceCommand),
     /// Create, control and verify queues for large on-sales.
     #[command(subcommand)]
     Queue(queue::QueueCommand),
     /// Import seating plans and fixtures.
     #[command(subcommand)]
-    Import(import::ImportCommand),
+    Import(catalog::import::ImportCommand),
     /// Manage named connections to clusters.
     #[command(subcommand)]
     Context(context::ContextCommand),
@@ -128,7 +111,7 @@ enum Command {
     /// Print a manual page.
     Man(completions::ManArgs),
     /// Explain the exit codes.
-    #[command(after_help = exit::EXIT_CODES)]
+    #[command(after_help = terminal::exit::EXIT_CODES)]
     ExitCodes,
     /// Print the version of this build, and its commit.
     #[command(after_help = "Example:\n  boxoffice version")]
@@ -137,49 +120,49 @@ enum Command {
 
 /// Runs the command that the arguments name, and returns its exit code.
 pub fn main() -> ExitCode {
-    boxoffice_node::permissions::create_privately();
-    exit::on_failed_output();
+    boxoffice_node::process::permissions::create_privately();
+    terminal::exit::on_failed_output();
     let cli = Cli::parse();
     if cfg!(debug_assertions) && matches!(cli.command, Command::Bench(_) | Command::Rush(_)) {
         eprintln!("warning: this build is not optimised and is many times slower; to measure, use `cargo run --release`");
     }
     let is_server = matches!(cli.command, Command::Dev(_) | Command::Serve(_) | Command::SandboxProvider(_));
     if matches!(cli.command, Command::Secret | Command::Token(_)) {
-        boxoffice_node::permissions::print_privately();
+        boxoffice_node::process::permissions::print_privately();
     }
     let result = match cli.command {
         Command::Dev(args) => dev::run(args),
         Command::Serve(args) => serve::run(&args),
-        Command::SandboxProvider(args) => sandbox::run(args),
-        Command::Token(args) => token::run(&args),
-        Command::Secret => boxoffice_node::secret::fresh().map(|secret| print!("{secret}")).map(|()| ExitCode::SUCCESS),
-        Command::Check(command) => check::run(command),
+        Command::SandboxProvider(args) => dev::sandbox::run(args),
+        Command::Token(args) => accounts::token::run(&args),
+        Command::Secret => boxoffice_node::process::secret::fresh().map(|secret| print!("{secret}")).map(|()| ExitCode::SUCCESS),
+        Command::Check(command) => cluster::check::run(command),
         Command::Config(command) => config::run(command),
-        Command::Log(command) => log::run(command),
+        Command::Log(command) => cluster::log::run(command),
         Command::Doctor(args) => doctor::run(&args),
-        Command::Top(args) => top::run(&args),
-        Command::Replay(args) => replay::run(&args),
+        Command::Top(args) => cluster::top::run(&args),
+        Command::Replay(args) => cluster::replay::run(&args),
         Command::Cluster(command) => cluster::run(command),
-        Command::Bench(args) => boxoffice_bench::run(&args, scale::start),
-        Command::Rush(args) => rush::run(&args),
+        Command::Bench(args) => boxoffice_bench::run(&args, dev::scale::start),
+        Command::Rush(args) => dev::rush::run(&args),
         Command::Openapi => openapi(),
         Command::Backup(command) => backup::run(command),
         Command::Archive(command) => archive::run(command),
-        Command::Event(command) => event::run(command),
-        Command::Venue(command) => venue::run(command),
-        Command::User(command) => user::run(command),
-        Command::Hold(command) => hold::run(command),
-        Command::Ticket(command) => ticket::run(command),
-        Command::Price(command) => price::run(command),
+        Command::Event(command) => catalog::event::run(command),
+        Command::Venue(command) => catalog::venue::run(command),
+        Command::User(command) => accounts::user::run(command),
+        Command::Hold(command) => booking::hold::run(command),
+        Command::Ticket(command) => tickets::run(command),
+        Command::Price(command) => booking::price::run(command),
         Command::Queue(command) => queue::run(command),
-        Command::Import(command) => import::run(command),
+        Command::Import(command) => catalog::import::run(command),
         Command::Context(command) => context::run(command),
         Command::Completions(args) => completions::completions(&args),
         Command::Man(args) => completions::man(&args),
-        Command::ExitCodes => print_line(exit::EXIT_CODES),
+        Command::ExitCodes => print_line(terminal::exit::EXIT_CODES),
         Command::Version => print_line(&format!("boxoffice {VERSION}")),
     };
-    exit::report(result, is_server)
+    terminal::exit::report(result, is_server)
 }
 
 fn print_line(text: &str) -> anyhow::Result<ExitCode> {

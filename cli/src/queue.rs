@@ -6,14 +6,14 @@ use std::process::ExitCode;
 
 use anyhow::Context as _;
 use boxoffice_api::client::QueueDraw;
-use boxoffice_ledger::queue::drand;
+use boxoffice_ledger::model::queue::drand;
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 
 use super::connection::Connection;
-use super::list::{percent, print_object};
-use super::output::Output;
-use super::write::{Attempt, Consent, definite_result};
+use super::terminal::list::{percent, print_object};
+use super::terminal::output::Output;
+use super::terminal::write::{Attempt, Consent, definite_result};
 
 /// Works with queues.
 #[derive(Subcommand)]

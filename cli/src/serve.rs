@@ -7,7 +7,7 @@ use std::process::ExitCode;
 use anyhow::Context;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::vital;
-use boxoffice_node::settings;
+use boxoffice_node::process::settings;
 use clap::Args;
 use tokio::runtime::Runtime;
 use tokio::signal::unix::{SignalKind, signal};
@@ -60,9 +60,10 @@ pub fn run(args: &ServeArgs) -> anyhow::Result<ExitCode> {
 
 fn serve(config: Config, until_stdin_closes: bool) -> anyhow::Result<ExitCode> {
     boxoffice_node::backup::restore::check_complete(&config.data_dir)?;
-    boxoffice_node::scheduling::favour_throughput();
-    boxoffice_node::files::raise_limit();
-    let runtime = boxoffice_node::scheduling::http_runtime(config.threads.for_cores(boxoffice_node::scheduling::cores()).http)?;
+    boxoffice_node::process::scheduling::favour_throughput();
+    boxoffice_node::process::files::raise_limit();
+    let runtime =
+        boxoffice_node::process::scheduling::http_runtime(config.threads.for_cores(boxoffice_node::process::scheduling::cores()).http)?;
     ignore_hangups(&runtime)?;
     runtime.block_on(vital::task(boxoffice_node::start::run(config, Box::pin(stop(until_stdin_closes)))))?;
     Ok(ExitCode::SUCCESS)

@@ -5,7 +5,7 @@ mod otlp;
 
 use anyhow::ensure;
 use boxoffice_cluster_config::file::Config;
-use boxoffice_node::telemetry;
+use boxoffice_node::process::telemetry;
 
 /// Whether OpenTelemetry's standard variables ask for an export.
 ///

@@ -7,7 +7,7 @@
 use std::collections::VecDeque;
 use std::collections::{BTreeMap, BTreeSet};
 
-use boxoffice_ledger::plan::{Point, Row, Seat, Section};
+use boxoffice_ledger::model::plan::{Point, Row, Seat, Section};
 
 use super::draft::{RowDraft, SectionDraft};
 

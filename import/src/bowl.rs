@@ -6,7 +6,7 @@
 use std::f64::consts::FRAC_PI_2;
 use std::ops::RangeInclusive;
 
-use boxoffice_ledger::plan::{Level, LevelIndex, Plan, Row, Seat, SeatKind, Section};
+use boxoffice_ledger::model::plan::{Level, LevelIndex, Plan, Row, Seat, SeatKind, Section};
 
 use super::order::CapacityOutOfRange;
 use super::rings::{Ring, at, fit, reserve_wheelchairs};
@@ -159,7 +159,7 @@ fn draw_row(name: String, block: &Block, radius: f64, seats: usize, center: (f64
 mod tests {
     use std::collections::{BTreeMap, BTreeSet};
 
-    use boxoffice_ledger::plan::Point;
+    use boxoffice_ledger::model::plan::Point;
 
     use super::*;
 

@@ -1,9 +1,9 @@
-//! A plan while it is being read. It is like `boxoffice_ledger::plan::Plan`, but labels may be missing or duplicate, and every part knows
+//! A plan while it is being read. It is like `boxoffice_ledger::model::plan::Plan`, but labels may be missing or duplicate, and every part knows
 //! its position in the upload.
 
 use std::collections::btree_map::{BTreeMap, Entry};
 
-use boxoffice_ledger::plan::{
+use boxoffice_ledger::model::plan::{
     AREA_CAPACITY_MAX, Area, LEVELS_MAX, Level, LevelIndex, Plan, PlanProblem, Point, Row, SEATS_MAX, SECTIONS_MAX, Seat, SeatKind, Section,
 };
 

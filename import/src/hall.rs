@@ -3,7 +3,7 @@
 
 use std::ops::RangeInclusive;
 
-use boxoffice_ledger::plan::{Level, LevelIndex, Plan, Row, Seat, SeatKind, Section};
+use boxoffice_ledger::model::plan::{Level, LevelIndex, Plan, Row, Seat, SeatKind, Section};
 
 use super::order::CapacityOutOfRange;
 use super::rings::{Ring, at, fit, reserve_wheelchairs};

@@ -6,7 +6,7 @@
 use std::cell::Cell;
 use std::fmt;
 
-use boxoffice_ledger::plan::NAME_BYTES_MAX;
+use boxoffice_ledger::model::plan::NAME_BYTES_MAX;
 use serde::de::{DeserializeSeed, Deserializer, Error, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use serde_json::{Map, Number, Value};
 

@@ -2,7 +2,7 @@
 //!
 //! Positions are whole numbers in the plan's own unit, and levels are referred to by index. `id` and `aisles` are derived, and not read.
 
-use boxoffice_ledger::plan::{Level, LevelIndex, NAME_BYTES_MAX, Point, SeatKind};
+use boxoffice_ledger::model::plan::{Level, LevelIndex, NAME_BYTES_MAX, Point, SeatKind};
 
 use super::draft::{self, AreaDraft, Draft, RowDraft, SeatDraft, SectionDraft};
 use super::json::Located;

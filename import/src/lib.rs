@@ -28,7 +28,7 @@ pub mod worldcup;
 #[cfg(test)]
 mod tests;
 
-use boxoffice_ledger::plan::Plan;
+use boxoffice_ledger::model::plan::Plan;
 use serde_json::Value;
 use strum::{Display, EnumString};
 

@@ -3,7 +3,7 @@
 
 use std::ops::RangeInclusive;
 
-use boxoffice_ledger::plan::{Area, Plan};
+use boxoffice_ledger::model::plan::{Area, Plan};
 
 use super::draft;
 use super::json::Located;

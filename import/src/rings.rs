@@ -1,6 +1,6 @@
 //! Rows around a stage or a pitch. Seats are removed from the outside until their number is exact.
 
-use boxoffice_ledger::plan::{Point, Seat, SeatKind};
+use boxoffice_ledger::model::plan::{Point, Seat, SeatKind};
 
 /// A row: a complete ring, or an arc from wall to wall.
 pub(super) struct Ring {

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use boxoffice_ledger::plan::{Level, LevelIndex, Point, SeatKind};
+use boxoffice_ledger::model::plan::{Level, LevelIndex, Point, SeatKind};
 
 use super::draft::{self, AreaDraft, Draft, NO_LEVEL, RowDraft, SeatDraft, SectionDraft, add_notice};
 use super::json::Located;

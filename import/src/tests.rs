@@ -4,7 +4,7 @@ mod halls;
 
 use std::collections::BTreeSet;
 
-use boxoffice_ledger::plan::{Plan, Point, Seat, SeatKind};
+use boxoffice_ledger::model::plan::{Plan, Point, Seat, SeatKind};
 use serde_json::{Value, json};
 
 use super::demo::*;

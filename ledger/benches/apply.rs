@@ -14,8 +14,8 @@ use std::time::{Duration, Instant};
 
 use boxoffice_ledger::command::{Choice, SeatCommand};
 use boxoffice_ledger::machine::Machine;
+use boxoffice_ledger::model::plan::SeatIndex;
 use boxoffice_ledger::outcome::SeatOutcome;
-use boxoffice_ledger::plan::SeatIndex;
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::time::Timestamp;
 use workload::{Clock, SEATS, best, hold, nearly_full, on_sale, pay, seats_in_random_order};

@@ -13,9 +13,9 @@ use crate::command::BlobChunk;
 use crate::cow::CowMap;
 use crate::digest::{Accumulator, RecordHasher};
 use crate::ids::PlanHash;
+use crate::model::plan::PlanIndex;
+use crate::model::plan::decode_plan;
 use crate::outcome::Rejection;
-use crate::plan::PlanIndex;
-use crate::plan::decode_plan;
 use crate::snapshot::{BLOB, FrameWriter};
 
 /// The largest blob, in bytes.

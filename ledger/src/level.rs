@@ -27,7 +27,7 @@ pub const HISTORY: &[&str] = &["0.1.0"];
 
 fn history() -> impl Iterator<Item = &'static str> {
     #[cfg(debug_assertions)]
-    let added = crate::next_level::history();
+    let added = crate::testing::next_level::history();
     #[cfg(not(debug_assertions))]
     let added: &[&str] = &[];
     HISTORY.iter().chain(added).copied()

@@ -3,11 +3,11 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::change::Change;
 use crate::codec::CodecError;
 use crate::digest::Digest;
 use crate::ids::EventId;
 use crate::level::Level;
+use crate::model::change::Change;
 use crate::outcome::Reply;
 use crate::time::{Now, Steady};
 

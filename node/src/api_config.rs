@@ -7,7 +7,7 @@ use boxoffice_api::config::{ApiConfig, Network, Rate};
 use boxoffice_cluster_config::file::Config;
 use boxoffice_tls::clients::Clients;
 
-use crate::files;
+use crate::process::files;
 
 /// Creates the API server's configuration from a checked one.
 pub fn config(config: &Config, secret: [u8; 32], tls: Option<Arc<Clients>>) -> ApiConfig {

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use boxoffice_cluster_config::ids::NodeId;
-use boxoffice_raft::blobs::{BlobHash, BlobPeers, NoResponse};
+use boxoffice_raft::peers::blobs::{BlobHash, BlobPeers, NoResponse};
 use bytes::Bytes;
 
 /// How long a peer may take to send a piece.

@@ -1,5 +1,5 @@
 //! Notifies this node's live maps, workers and search indexer of applied changes. It never blocks apply and keeps no history: a listener
-//! that wakes up reads the ledger. The history is in the [journal](crate::journal).
+//! that wakes up reads the ledger. The history is in the [journal](crate::changes::journal).
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -7,17 +7,17 @@ use std::time::Instant;
 
 use boxoffice_api::live::Hub;
 use boxoffice_cluster_config::ids::GroupId;
-use boxoffice_ledger::change::Change;
 use boxoffice_ledger::command::EventViews;
 use boxoffice_ledger::ids::{EventId, PerformerId, VenueId};
+use boxoffice_ledger::model::change::Change;
 use boxoffice_ledger::states::SaleState;
 use parking_lot::Mutex;
 use tokio::sync::Notify;
 
-use crate::event_counters::Counts;
-use crate::event_lists::Unranked;
-use crate::join_list::JoinLists;
-use crate::journal::Journal;
+use crate::booking::counters::Counts;
+use crate::catalog::event_lists::Unranked;
+use crate::changes::journal::Journal;
+use crate::queue::join_list::JoinLists;
 
 pub struct Feed {
     hub: Arc<Hub>,

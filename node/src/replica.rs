@@ -5,9 +5,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use boxoffice_cluster_config::ids::GroupId;
-use boxoffice_ledger::change::Change;
 use boxoffice_ledger::codec::CodecError;
 use boxoffice_ledger::machine::Machine;
+use boxoffice_ledger::model::change::Change;
 use boxoffice_ledger::time::{Now, Steady, Timestamp};
 use boxoffice_raft::state_machine::{Frozen, Halt, Position, Stamp, StateMachine};
 use bytes::Bytes;
@@ -200,8 +200,8 @@ mod tests {
     use boxoffice_ledger::catalog::CatalogLedger;
 
     use super::*;
-    use crate::join_list::JoinLists;
-    use crate::journal::Journal;
+    use crate::changes::journal::Journal;
+    use crate::queue::join_list::JoinLists;
 
     #[test]
     fn a_group_that_is_opened_again_begins_with_an_empty_copy() {

@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 
 use anyhow::{Context as _, ensure};
-use boxoffice_api::api::Api;
 use boxoffice_api::backend::Backend;
 use boxoffice_api::cache::Cache;
 use boxoffice_api::live::Hub;
 use boxoffice_api::server::WAITING_MAX;
+use boxoffice_api::server::api::Api;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::groups::{CATALOG, GroupCounts, GroupKind, Shard};
 use boxoffice_cluster_config::ids::GroupId;
@@ -16,44 +16,47 @@ use boxoffice_cluster_config::vital;
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::level::Level;
-use boxoffice_ledger::members::Founder;
+use boxoffice_ledger::model::members::Founder;
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::time::Millis;
-use boxoffice_raft::address_book::is_prepared;
-use boxoffice_raft::blobs::Blobs;
-use boxoffice_raft::bootstrap::shard_of;
-use boxoffice_raft::calls::Holder;
-use boxoffice_raft::data_dir::check_format;
 use boxoffice_raft::disk::RealDisk;
 use boxoffice_raft::env::Env;
 use boxoffice_raft::node::RaftNode;
 use boxoffice_raft::options::{Listen, RaftOptions, Tuning};
+use boxoffice_raft::peers::address_book::is_prepared;
+use boxoffice_raft::peers::blobs::Blobs;
+use boxoffice_raft::peers::bootstrap::shard_of;
+use boxoffice_raft::peers::calls::Holder;
 use boxoffice_raft::state_machine::Machines;
+use boxoffice_raft::storage::data_dir::check_format;
 use futures::future::BoxFuture;
 use tokio::net::TcpSocket;
 use tokio::sync::Semaphore;
 
+use crate::accounts::credentials::Credentials;
+use crate::accounts::passwords::Passwords;
 use crate::archive::Archive;
 use crate::archive::files::Files;
 use crate::archive::order_cache::OrderCache;
-use crate::beacon::Beacon;
-use crate::certificates::Certificates;
-use crate::credentials::Credentials;
-use crate::event_lists::Popular;
+use crate::booking::overload::HoldLimiter;
+use crate::catalog::event_lists::Popular;
+use crate::catalog::search_index::SearchIndex;
+use crate::changes::journal::Journal;
+use crate::changes::webhooks::{Secrets, WebhookSender};
+use crate::cluster::certificates::Certificates;
+use crate::cluster::shared_settings;
 use crate::feed::Feed;
-use crate::join_list::{JoinLists, SharedFiles};
-use crate::journal::Journal;
 use crate::mail::{self, MailStats};
 use crate::media::Library;
-use crate::overload::HoldLimiter;
-use crate::passwords::Passwords;
+use crate::process::secret;
+use crate::queue::beacon::Beacon;
+use crate::queue::join_list::{JoinLists, SharedFiles};
 use crate::replica::Replica;
-use crate::search_index::SearchIndex;
-use crate::service::identity::AddressLocks;
+use crate::service::accounts::identity::AddressLocks;
+use crate::service::workers;
 use crate::service::{Archiving, BackupJobs, CARDS_MAX, Joins, LinkRequest, SOLD_OUT_HOLDS_MAX, Service, Sharding};
 use crate::tickets::keys::Keyring;
-use crate::webhooks::{Secrets, WebhookSender};
-use crate::{api_config, payment, secret, shared_settings, workers};
+use crate::{api_config, payments};
 
 /// Runs a node until `stop` completes, then hands over its leaderships and closes. Boxed, so that the node is compiled in this crate
 /// instead of where it is called.
@@ -68,15 +71,15 @@ async fn start(config: Config, stop: BoxFuture<'static, ()>) -> anyhow::Result<(
     check_may_start(&config)?;
     let secret = secret::read(&config.secret_file)?;
     std::fs::create_dir_all(&config.data_dir).with_context(|| format!("cannot create the data directory {}", config.data_dir.display()))?;
-    for exposed in crate::permissions::exposed(&config) {
+    for exposed in crate::process::permissions::exposed(&config) {
         tracing::warn!(%exposed, "other users have access: run chmod go= on it");
     }
-    if let Some(warning) = crate::beacon::check(&config.beacon)? {
+    if let Some(warning) = crate::queue::beacon::check(&config.beacon)? {
         tracing::warn!("{warning}");
     }
     let door = reserve(&config.http).await.with_context(|| format!("cannot listen for HTTP on {}", config.http))?;
     let certificates = Arc::new(Certificates::open(&config)?);
-    let (provider, pacer) = payment::open(&config)?;
+    let (provider, pacer) = payments::open(&config)?;
     let keyring = Keyring::new(&secret, &config.tickets)?;
     let mut api = api_config::config(&config, secret, certificates.clients.clone());
     let (hub, shard) = (Hub::new(), own_shard(&config));
@@ -85,7 +88,7 @@ async fn start(config: Config, stop: BoxFuture<'static, ()>) -> anyhow::Result<(
 
     let replicas = Replicas::new(config.groups, shard);
     let machines = replicas.machines(&feed);
-    let (machines, provider) = crate::planted::plant(&replicas, machines, provider);
+    let (machines, provider) = crate::testing::planted::plant(&replicas, machines, provider);
     let raft = start_raft(raft_options(&config, shard, &certificates)?, machines).await?;
     let outside = Dependencies {
         provider,
@@ -132,8 +135,8 @@ async fn reserve(address: &str) -> std::io::Result<TcpSocket> {
 
 /// Parts of the service that have their own threads, keys or connections.
 pub(crate) struct Dependencies {
-    pub provider: Arc<dyn payment::PaymentProvider>,
-    pub pacer: Arc<payment::pacer::Pacer>,
+    pub provider: Arc<dyn payments::PaymentProvider>,
+    pub pacer: Arc<payments::pacer::Pacer>,
     pub keyring: Keyring,
     pub index: boxoffice_search::Index,
     pub passwords: Arc<Passwords>,
@@ -183,11 +186,11 @@ pub(crate) fn assemble(
     feed: Arc<Feed>,
     raft: &Arc<RaftNode>,
 ) -> anyhow::Result<(Arc<Service>, tokio::sync::mpsc::Receiver<LinkRequest>)> {
-    let media = Library::open(&config.media, &config.data_dir, raft.blob_peers(), crate::scheduling::cores())?;
+    let media = Library::open(&config.media, &config.data_dir, raft.blob_peers(), crate::process::scheduling::cores())?;
     let archive = Arc::new(Archive::new(outside.archive_files, outside.order_cache, raft.blob_peers()));
     let shared_files = Arc::new(SharedFiles { images: Arc::clone(&media), lists: Arc::clone(feed.lists()), archive: Arc::clone(&archive) });
     raft.announce_settings(shared_settings::fingerprints(config, secret));
-    let (links_asked, asked) = tokio::sync::mpsc::channel(workers::links::WAITING_MAX);
+    let (links_asked, asked) = tokio::sync::mpsc::channel(crate::service::mail::links_worker::WAITING_MAX);
     let event_groups: Vec<GroupId> = replicas.events.keys().copied().collect();
     let service = Service {
         node: config.node,
@@ -212,7 +215,7 @@ pub(crate) fn assemble(
         beacon: Beacon::new(&config.beacon)?,
         provider: outside.provider,
         pacer: outside.pacer,
-        payment_events: payment::health::EventStats::default(),
+        payment_events: payments::health::EventStats::default(),
         hold_limiters: event_groups.iter().map(|&group| (group, HoldLimiter::default())).collect(),
         sale_scans: Arc::new(Semaphore::new(crate::service::SCANS_MAX)),
         sold_out_holds: event_groups.iter().map(|&group| (group, Semaphore::new(SOLD_OUT_HOLDS_MAX))).collect(),
@@ -323,7 +326,7 @@ fn raft_options(config: &Config, shard: Shard, certificates: &Certificates) -> a
         snapshot_every_entries: config.raft.snapshot_entries,
         keep_entries: config.raft.keep_entries,
         in_flight_batches: config.raft.batches_in_flight,
-        worker_threads: config.threads.for_cores(crate::scheduling::cores()).consensus,
+        worker_threads: config.threads.for_cores(crate::process::scheduling::cores()).consensus,
         log_segment_bytes: config.raft.segment_mib * 1024 * 1024,
         is_backed_up: config.backup.enabled,
         ..Tuning::default()

@@ -7,7 +7,7 @@ use prost::Message;
 
 use crate::log;
 use crate::proto;
-use crate::stamp::Stamp;
+use crate::time::stamp::Stamp;
 use crate::types::{Batch, LogId, Membership, RaftEntry, StoredMembership, entry_id, log_id};
 
 /// An entry without content, written by every new leader.

@@ -5,7 +5,7 @@ use openraft::EntryPayload;
 
 use crate::codec;
 use crate::log::{Entry, LogError};
-use crate::stamp::Stamp;
+use crate::time::stamp::Stamp;
 
 /// Maximum size of the entries that one call reads, in bytes, unless the first entry is larger.
 pub const READ_BYTES_MAX: usize = 4 << 20;

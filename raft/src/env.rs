@@ -6,9 +6,9 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use async_trait::async_trait;
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
 
-use crate::address_book::AddressBook;
 use crate::disk::{Disk, RealDisk};
 use crate::log::{OnFatal, Spawn};
+use crate::peers::address_book::AddressBook;
 use crate::proto;
 
 /// The environment of one node.

@@ -23,64 +23,26 @@
 
 pub mod histogram;
 pub mod state_machine;
+pub mod storage;
+pub mod testing;
 
-pub mod address_book;
-pub mod blobs;
-pub mod bootstrap;
-pub mod calls;
-pub mod data_dir;
 pub mod entries;
 pub mod error;
 pub mod group;
-pub mod history;
 pub mod node;
 pub mod options;
-pub mod planted;
-pub mod settings;
-pub mod status;
 
-mod adapter;
-mod balance;
-mod batcher;
 mod blocking;
-mod builds;
 mod codec;
-mod core;
-mod digests;
-mod files;
-mod freshness;
-mod handler;
-mod housekeeping;
-mod identity;
-mod incarnation;
-mod install;
-mod log_store;
-pub mod membership;
-mod merged_log;
-mod network;
-mod peer_log;
-mod peer_records;
-mod peers;
-mod progress;
-mod queue;
-mod read;
-mod readers;
-mod refusals;
-pub mod rescue;
-mod reverts;
+pub mod peers;
 mod runtime;
 mod snapshot;
-pub mod stamp;
-mod supervise;
-mod synced;
-mod time;
+pub mod time;
 mod transport;
 mod types;
 
-pub mod crash;
 pub mod disk;
 pub mod env;
-pub mod fuzz;
 pub mod log;
 
 pub use tokio::time::Instant;

@@ -5,7 +5,7 @@ use std::io;
 use boxoffice_cluster_config::ids::GroupId;
 use bytes::Bytes;
 
-pub use crate::stamp::Stamp;
+pub use crate::time::stamp::Stamp;
 
 /// Creates the state machine of a group in its initial state. Called once per group at the start, and again when a group is reopened.
 pub type Machines = std::sync::Arc<dyn Fn(GroupId) -> Box<dyn StateMachine> + Send + Sync>;

@@ -1,7 +1,7 @@
 //! Refuses the currencies and amounts that Stripe refuses. The tables are those of the adapter, which also limit prices and holds.
 
 use boxoffice_ledger::money::{Currency, Money};
-use boxoffice_node::payment::stripe;
+use boxoffice_node::payments::stripe;
 
 use super::api_error::ApiError;
 

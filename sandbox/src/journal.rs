@@ -98,7 +98,7 @@ fn write_all(mut file: File, path: PathBuf, queue: &Receiver<(u64, Vec<u8>)>, do
         if let Err(error) = file.write_all(&bytes).and_then(|()| file.sync_data()) {
             // The content of the disk is unknown now, so nothing more may be acknowledged.
             tracing::error!(path = %path.display(), %error, "the journal cannot be written");
-            boxoffice_node::stderr::flush();
+            boxoffice_node::process::stderr::flush();
             std::process::abort();
         }
         done.send_replace(number);

@@ -83,7 +83,7 @@ pub async fn run(options: Options, stop: impl Future<Output = ()>) -> anyhow::Re
     let address = listener.local_addr().context("cannot read the address of the listener")?;
     let site = options.public_url.unwrap_or_else(|| format!("http://{address}"));
     let provider = Arc::new(Provider::new(books, journal, options.key, site.trim_end_matches('/').to_owned()));
-    let http = boxoffice_node::payment::http::client(&options.webhooks).context("cannot create an HTTP client")?;
+    let http = boxoffice_node::payments::http::client(&options.webhooks).context("cannot create an HTTP client")?;
     let sender = WebhookSender { urls: options.webhooks, secret: options.webhook_secret, http };
     tokio::spawn(sender.run(Arc::clone(&provider)));
     tracing::info!(%address, data = %options.data.display(), "the sandbox provider is serving");

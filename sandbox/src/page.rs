@@ -6,7 +6,7 @@ use super::call::{Call, Reply};
 use super::form::Form;
 use super::provider::Provider;
 use super::record::{Intent, Status};
-use boxoffice_node::payment::stripe;
+use boxoffice_node::payments::stripe;
 
 /// Shows the page, or handles the buyer's decision and redirects to the shop.
 pub async fn handle(provider: &Provider, call: &Call, id: &str) -> Reply {

@@ -10,7 +10,7 @@ use super::objects;
 use super::provider::Provider;
 use super::record::{Delivery, Event};
 use boxoffice_node::new_id;
-use boxoffice_node::payment::signature;
+use boxoffice_node::payments::signature;
 
 /// Concurrent deliveries.
 const AT_ONCE: usize = 16;

@@ -15,7 +15,8 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail, ensure};
-use boxoffice_bench::{load::Buyer, setup};
+use boxoffice_bench::booking::load::Buyer;
+use boxoffice_bench::setup;
 use boxoffice_cluster_config::beacon::Beacon;
 use boxoffice_cluster_config::changes::Webhooks;
 use boxoffice_cluster_config::file::{Config, Member, Threads, TicketKeys};

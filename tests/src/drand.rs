@@ -6,8 +6,8 @@ use std::sync::LazyLock;
 
 use blst::min_sig::SecretKey;
 use boxoffice_api::beacon::DOMAIN;
-use boxoffice_ledger::merkle::sha256;
-use boxoffice_ledger::queue::drand::{self, Signature};
+use boxoffice_ledger::model::merkle::sha256;
+use boxoffice_ledger::model::queue::drand::{self, Signature};
 
 /// The server's URL. It runs as long as this process.
 static URL: LazyLock<String> = LazyLock::new(|| {

@@ -2,8 +2,8 @@
 //!
 //! | variable | hook |
 //! |---|---|
-//! | `BOXOFFICE_CRASH` | a [crash point](boxoffice_raft::crash) |
-//! | `BOXOFFICE_PLANTED` | [planted bugs](boxoffice_raft::planted) |
+//! | `BOXOFFICE_CRASH` | a [crash point](boxoffice_raft::testing::crash) |
+//! | `BOXOFFICE_PLANTED` | [planted bugs](boxoffice_raft::testing::planted) |
 //! | `BOXOFFICE_NEXT_LEVEL` | one more feature level, for the test of a rolling upgrade |
 
 use anyhow::ensure;
@@ -14,12 +14,12 @@ use anyhow::ensure;
 /// When a hook is asked for that this build lacks. A test would otherwise pass without its fault.
 pub fn enable() -> anyhow::Result<()> {
     if let Some(point) = variable("BOXOFFICE_CRASH")? {
-        boxoffice_raft::crash::arm(point);
+        boxoffice_raft::testing::crash::arm(point);
     }
-    boxoffice_raft::planted::enable(&variable("BOXOFFICE_PLANTED")?.unwrap_or_default());
+    boxoffice_raft::testing::planted::enable(&variable("BOXOFFICE_PLANTED")?.unwrap_or_default());
     if variable("BOXOFFICE_NEXT_LEVEL")?.is_some() {
         #[cfg(debug_assertions)]
-        boxoffice_ledger::next_level::enable();
+        boxoffice_ledger::testing::next_level::enable();
     }
     Ok(())
 }

@@ -1,6 +1,6 @@
 //! The way of a person through the queue of an event: a pass, a place, a session, seats.
 
-use boxoffice_ledger::merkle::{Hash, sha256};
+use boxoffice_ledger::model::merkle::{Hash, sha256};
 use serde_json::{Value, json};
 
 use crate::cluster::Cluster;

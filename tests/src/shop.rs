@@ -3,7 +3,8 @@
 
 use std::time::{Duration, Instant};
 
-use boxoffice_bench::{seating_plan, verify};
+use boxoffice_bench::booking::verify;
+use boxoffice_bench::seating_plan;
 use serde_json::{Value, json};
 
 use crate::http::{Client, Reply, TIMEOUT, new_key};

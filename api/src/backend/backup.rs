@@ -1,8 +1,8 @@
 //! Backups and restores.
 
 use async_trait::async_trait;
-use boxoffice_ledger::backups::{BackupNote, Recovery};
 use boxoffice_ledger::ids::BackupId;
+use boxoffice_ledger::model::backup::{BackupNote, Recovery};
 use schemars::JsonSchema;
 use serde::Serialize;
 

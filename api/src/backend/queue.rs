@@ -5,10 +5,10 @@ use std::task::{self, Poll};
 
 use async_trait::async_trait;
 use boxoffice_ledger::ids::{EventId, PersonId, UserId};
-use boxoffice_ledger::merkle::Hash;
+use boxoffice_ledger::model::merkle::Hash;
+use boxoffice_ledger::model::queue::drand::Signature;
+use boxoffice_ledger::model::queue::{CloseTime, Identity, QueueAction, QueueSession, QueueTerms};
 use boxoffice_ledger::money::Currency;
-use boxoffice_ledger::queue::drand::Signature;
-use boxoffice_ledger::queue::{CloseTime, Identity, QueueAction, QueueSession, QueueTerms};
 use boxoffice_ledger::seats::{Closing, Draw, Inside, QueueEntry, QueueState};
 use boxoffice_ledger::time::Timestamp;
 use bytes::Bytes;

@@ -8,11 +8,11 @@ use std::time::Instant;
 use boxoffice_cluster_config::request_tag::RequestTag;
 use boxoffice_ledger::command::{Event, Performer, Role, Venue};
 use boxoffice_ledger::ids::{EventId, HoldId, OrderId, PerformerId, Request, TicketId, UserId, VenueId};
+use boxoffice_ledger::model::orders::{Confirmation, Tender};
+use boxoffice_ledger::model::tickets::{ScanReason, TicketRecord, TicketState};
 use boxoffice_ledger::money::Currency;
-use boxoffice_ledger::orders::{Confirmation, Tender};
 use boxoffice_ledger::outcome::{HoldInfo, Rejection};
 use boxoffice_ledger::states::OrderState;
-use boxoffice_ledger::tickets::{ScanReason, TicketRecord, TicketState};
 use boxoffice_ledger::time::Timestamp;
 
 use super::{AttemptView, DisputeView, HoldView, Progress, RefundView, SaleView};
@@ -193,7 +193,7 @@ pub enum Failure {
     /// The requested revision belongs to an earlier incarnation of the cluster.
     Gone,
     /// This node no longer has some of the requested changes. Contains the positions before the oldest ones that it has.
-    ChangesGone(Vec<boxoffice_ledger::change::ChangeId>),
+    ChangesGone(Vec<boxoffice_ledger::model::change::ChangeId>),
     /// A bug: the call needs a group that this node does not have.
     Misrouted,
     /// The call may or may not have taken effect. Retry with the same key.

@@ -1,14 +1,14 @@
 //! Typed calls for prices that change. Each change has its inputs, so that clients can compute it again.
 
-use boxoffice_ledger::pricing::{Inputs, Policy, PriceCause, PriceChange, Trail};
+use boxoffice_ledger::model::pricing::{Inputs, Policy, PriceCause, PriceChange, Trail};
 use boxoffice_ledger::time::Timestamp;
 use serde::Deserialize;
 use serde_json::Value;
 
 use super::booking::typed;
 use super::{Client, ClientError};
-use crate::check::{Check, timestamp};
-use crate::route::price_policy::PricePolicyBody;
+use crate::http::check::{Check, timestamp};
+use crate::route::booking::price_policy::PricePolicyBody;
 
 /// Price changes in a page.
 const PAGE: usize = 100;
@@ -234,13 +234,13 @@ fn read_change(change: Change) -> Result<(u16, PriceChange), ClientError> {
 
 #[cfg(test)]
 mod tests {
-    use boxoffice_ledger::plan::LevelIndex;
-    use boxoffice_ledger::pricing::Tier;
+    use boxoffice_ledger::model::plan::LevelIndex;
+    use boxoffice_ledger::model::pricing::Tier;
 
     use super::*;
-    use crate::json::PriceChangeOut;
+    use crate::http::json::PriceChangeOut;
     use crate::tests::fake::euro;
-    use crate::tests::fake::price::{changed, demand};
+    use crate::tests::fake::prices::{changed, demand};
 
     #[test]
     fn a_change_is_unchanged_after_a_round_trip() {

@@ -9,9 +9,9 @@ use std::str::FromStr;
 use std::time::{Duration, Instant};
 
 use boxoffice_ledger::ids::PersonId;
-use boxoffice_ledger::merkle::{Hash, TILE};
-use boxoffice_ledger::queue::drand::Signature;
-use boxoffice_ledger::queue::{CloseCause, unpack};
+use boxoffice_ledger::model::merkle::{Hash, TILE};
+use boxoffice_ledger::model::queue::drand::Signature;
+use boxoffice_ledger::model::queue::{CloseCause, unpack};
 use boxoffice_ledger::time::Timestamp;
 use bytes::Bytes;
 use futures::{StreamExt, stream};

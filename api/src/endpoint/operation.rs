@@ -5,7 +5,7 @@ use serde_json::Value;
 
 use super::schemas::{self, SchemaOf};
 use super::{Route, Verb};
-use crate::error::Code;
+use crate::http::error::Code;
 
 /// The description of a route.
 #[derive(Default)]

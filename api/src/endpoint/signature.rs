@@ -25,7 +25,9 @@ impl<T: Describe, E> Describe for Result<T, E> {
 }
 
 /// A handler whose arguments and result all implement [`Describe`].
-#[diagnostic::on_unimplemented(note = "take the extractors of api/src/extract.rs, and return a type of api/src/response.rs")]
+#[diagnostic::on_unimplemented(
+    note = "take the extractors of api/src/endpoint/extract.rs, and return a type of api/src/endpoint/response.rs"
+)]
 pub trait Signature<Arguments> {
     fn describe(route: &mut Route);
 }

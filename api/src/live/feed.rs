@@ -11,9 +11,9 @@ use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::time::Duration;
 
 use axum::extract::ws::Utf8Bytes;
-use boxoffice_ledger::change::Change;
 use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::plan::{AreaIndex, SeatIndex};
+use boxoffice_ledger::model::change::Change;
+use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex};
 use boxoffice_ledger::states::SaleState;
 use parking_lot::Mutex;
 use tokio::sync::watch;

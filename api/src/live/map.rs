@@ -5,8 +5,8 @@ use std::fmt::Write;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
+use boxoffice_ledger::model::plan::SeatIndex;
 use boxoffice_ledger::money::Currency;
-use boxoffice_ledger::plan::SeatIndex;
 use boxoffice_ledger::states::SaleState;
 
 use super::feed::Item;

@@ -8,14 +8,14 @@ use serde_json::{Map, Value, json};
 use super::responses::header;
 use crate::backend::SaleStage;
 use crate::endpoint::schemas::{self, Schemas};
-use crate::error::Code;
-use crate::json::{MoneyOut, Named, PublicSeatState, Rfc3339};
-use crate::route::hold::HoldOut;
+use crate::http::error::Code;
+use crate::http::json::{MoneyOut, Named, PublicSeatState, Rfc3339};
+use crate::route::booking::hold::HoldOut;
+use boxoffice_ledger::model::promos::PromoReason;
+use boxoffice_ledger::model::queue::QueueReason;
+use boxoffice_ledger::model::tickets::ScanReason;
 use boxoffice_ledger::outcome::Obstacle;
-use boxoffice_ledger::promos::PromoReason;
-use boxoffice_ledger::queue::QueueReason;
 use boxoffice_ledger::states::{HoldState, SaleState};
-use boxoffice_ledger::tickets::ScanReason;
 
 /// The responses for these problems, by status. Routes with the same problems share them.
 pub fn responses(schemas: &mut Schemas, shared: &mut BTreeMap<String, Value>, codes: &BTreeSet<Code>) -> Vec<(u16, Value)> {

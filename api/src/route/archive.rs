@@ -6,11 +6,11 @@ use schemars::JsonSchema;
 use serde::Deserialize;
 
 use crate::backend::{ArchiveCheck, ArchiveStatus, ArchivedEvent, Context};
+use crate::endpoint::extract::{Path, Query};
+use crate::endpoint::response::{JsonResponse, JsonResult};
 use crate::endpoint::{OPERATE, OPERATOR, Routes};
-use crate::error::Code::{NotReady, WrongState};
-use crate::error::HttpProblem;
-use crate::extract::{Path, Query};
-use crate::response::{JsonResponse, JsonResult};
+use crate::http::error::Code::{NotReady, WrongState};
+use crate::http::error::HttpProblem;
 use crate::state::App;
 
 pub fn routes(routes: &mut Routes) {

@@ -5,9 +5,9 @@ use axum::http::StatusCode;
 use boxoffice_ledger::ids::BackupId;
 
 use crate::backend::{BackupStatus, BackupView, Context, WriteContext};
+use crate::endpoint::extract::{Linearizable, Path};
+use crate::endpoint::response::{JsonResponse, JsonResult};
 use crate::endpoint::{OPERATE, OPERATOR, Routes};
-use crate::extract::{Linearizable, Path};
-use crate::response::{JsonResponse, JsonResult};
 use crate::state::App;
 
 pub fn routes(routes: &mut Routes) {

@@ -12,14 +12,14 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::backend::{Caller, Context, EventView, Read, WIDTHS};
+use crate::endpoint::extract::{Path, Query, RawBody, number};
+use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, with_media_type};
 use crate::endpoint::schemas::SchemaOf;
 use crate::endpoint::{BodyKind, COORDINATOR, EVENTS, NO_SCOPE, OPTIONAL, PUBLIC, Routes};
-use crate::error::{Code, HttpProblem};
-use crate::extract::{Path, Query, RawBody, number};
-use crate::headers;
-use crate::json::Text;
-use crate::poster::Poster;
-use crate::response::{HttpResult, JsonResponse, JsonResult, with_media_type};
+use crate::http::error::{Code, HttpProblem};
+use crate::http::headers;
+use crate::http::json::Text;
+use crate::pages::poster::Poster;
 use crate::state::App;
 
 pub fn routes(routes: &mut Routes) {

@@ -5,13 +5,13 @@ use axum::http::header;
 use axum::response::Response;
 use serde_json::{Value, json};
 
-use crate::assets::Assets;
+use crate::endpoint::extract::{Path, PathParam};
+use crate::endpoint::response::with_media_type;
 use crate::endpoint::schemas::SchemaOf;
 use crate::endpoint::{NO_SCOPE, PUBLIC, Routes};
-use crate::error::{Code, help_page};
-use crate::extract::{Path, PathParam};
-use crate::headers;
-use crate::response::with_media_type;
+use crate::http::error::{Code, help_page};
+use crate::http::headers;
+use crate::pages::assets::Assets;
 use crate::state::{App, AppState};
 
 pub fn routes(routes: &mut Routes) {

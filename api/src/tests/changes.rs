@@ -56,7 +56,7 @@ async fn invalid_queries_are_refused_with_a_pointer() {
         assert_eq!((reply.status.as_u16(), &reply.json["errors"][0]["pointer"]), (422, &json!(pointer)), "{query}");
     }
     assert!(app.fake.writes().is_empty());
-    let place = boxoffice_ledger::change::ChangeId { group: 3, index: 81, number: 0 };
+    let place = boxoffice_ledger::model::change::ChangeId { group: 3, index: 81, number: 0 };
     app.fake.fail(Some(Failure::ChangesGone(vec![place])));
     let gone = changes(&app, Role::Operator, "?after=chg_3_1_0").await;
     assert_eq!((gone.status.as_u16(), gone.code(), &gone.json["oldest"]), (410, "changes_gone", &json!(["chg_3_81_0"])));

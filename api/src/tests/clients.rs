@@ -7,7 +7,7 @@ use tokio::net::TcpListener;
 
 use super::fake::{event_id, performer_id, plan_hash, venue_id};
 use super::harness::config;
-use super::sockets::Server;
+use super::server::sockets::Server;
 use crate::backend::{Failure, Freshness};
 use crate::client::{Client, ClientError, EventOrder, Paid};
 

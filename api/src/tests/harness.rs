@@ -11,10 +11,10 @@ use boxoffice_ledger::ids::{Slot, UserId};
 use serde_json::Value;
 
 use super::fake::Fake;
-use crate::api::Api;
 use crate::backend::Caller;
 use crate::config::ApiConfig;
 use crate::live::Hub;
+use crate::server::api::Api;
 
 /// The API over a fake backend.
 pub struct TestApp {

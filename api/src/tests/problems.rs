@@ -1,12 +1,12 @@
 //! Every failure and rejection of the backend becomes the right problem.
 
+use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex};
+use boxoffice_ledger::model::promos::PromoReason;
+use boxoffice_ledger::model::queue::QueueReason;
+use boxoffice_ledger::model::tickets::ScanReason;
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::{Obstacle, Rejection};
-use boxoffice_ledger::plan::{AreaIndex, SeatIndex};
-use boxoffice_ledger::promos::PromoReason;
-use boxoffice_ledger::queue::QueueReason;
 use boxoffice_ledger::states::{HoldState, SaleState, SeatState};
-use boxoffice_ledger::tickets::ScanReason;
 use boxoffice_ledger::time::Timestamp;
 use serde_json::json;
 

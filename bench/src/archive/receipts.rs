@@ -6,14 +6,14 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, ensure};
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::TicketId;
-use boxoffice_ledger::orders::order_of;
+use boxoffice_ledger::model::orders::order_of;
 use boxoffice_node::new_id;
 use jiff::{SignedDuration, Timestamp};
 use serde_json::json;
 
 use super::Figures;
-use crate::client::Client;
-use crate::load::{self, Arrivals, Workload};
+use crate::booking::load::{self, Arrivals, Workload};
+use crate::http::client::Client;
 use crate::setup::{self, Cluster};
 
 const RECEIPTS: usize = 1_000;

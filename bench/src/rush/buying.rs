@@ -17,7 +17,7 @@ use super::people::is_tout;
 use super::preparation::SPREAD_S_MAX;
 use super::tally::{Kind, add};
 use super::touts;
-use crate::connection::{Reply, text_field};
+use crate::http::connection::{Reply, text_field};
 
 /// How many people of a hundred want 1, 2, 3, 4 or 5 seats.
 const BASKETS: [u64; 5] = [51, 27, 14, 5, 3];

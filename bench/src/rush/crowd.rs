@@ -17,9 +17,9 @@ use super::check::{Arrival, Purchase, Visit};
 use super::observer::Situation;
 use super::people::{People, QueuePlace};
 use super::tally::{Kind, Tally};
-use crate::connection::{Reply, find, number_field, text_field};
+use crate::http::connection::{Reply, find, number_field, text_field};
+use crate::http::sender::Sender;
 use crate::rng::Rng;
-use crate::sender::Sender;
 use crate::setup::Cluster;
 
 /// How long somebody repeats a request without a definite response.

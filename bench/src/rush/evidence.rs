@@ -10,9 +10,10 @@ use boxoffice_cluster_config::groups::GroupCounts;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_cluster_config::payment::Payment;
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
-use boxoffice_ledger::merkle::TILE;
-use boxoffice_ledger::queue::unpack;
-use boxoffice_node::{new_id, secret};
+use boxoffice_ledger::model::merkle::TILE;
+use boxoffice_ledger::model::queue::unpack;
+use boxoffice_node::new_id;
+use boxoffice_node::process::secret;
 use serde::Deserialize;
 use serde_json::Value;
 use tokio::time::sleep;
@@ -20,8 +21,9 @@ use tokio::time::sleep;
 use super::check::queue::{Entry, JoinList};
 use super::check::sale::{Digests, Ticket};
 use super::observer::hexadecimal;
-use crate::client::Client;
-use crate::{setup, verify};
+use crate::booking::verify;
+use crate::http::client::Client;
+use crate::setup;
 
 /// How long the nodes may take to reach a common index, and the payment provider to settle.
 const TIMEOUT: Duration = Duration::from_secs(60);

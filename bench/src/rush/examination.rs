@@ -6,7 +6,7 @@ use anyhow::Context;
 use boxoffice_api::client::Client as Api;
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::OrderId;
-use boxoffice_ledger::merkle::Hash;
+use boxoffice_ledger::model::merkle::Hash;
 
 use super::check::queue::{JoinList, admission, order_of_arrival, threshold};
 use super::check::sale::{Ticket, costs, payments, replicas, responses, seats, sold_out, touts};
@@ -17,7 +17,7 @@ use super::observer::{Nodes, Usage};
 use super::people::Draw;
 use super::preparation::{LIMIT, PRICE, Sale};
 use super::tally::Kind;
-use crate::client::Client;
+use crate::http::client::Client;
 use boxoffice_node::new_id;
 
 /// What was noted during the sale, apart from what people were told.

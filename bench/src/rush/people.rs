@@ -4,10 +4,10 @@ use std::cell::Cell;
 use std::collections::BinaryHeap;
 
 use anyhow::Context;
-use boxoffice_api::pass::{Pass, Passes, Subject};
+use boxoffice_api::auth::pass::{Pass, Passes, Subject};
 use boxoffice_ledger::ids::{EventId, PersonId};
-use boxoffice_ledger::merkle::Hash;
-use boxoffice_ledger::queue::{Positions, late_position, seed};
+use boxoffice_ledger::model::merkle::Hash;
+use boxoffice_ledger::model::queue::{Positions, late_position, seed};
 use serde_json::Value;
 
 /// The value of a person who has no place.
@@ -136,7 +136,7 @@ impl Draw {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use boxoffice_ledger::queue::FIRST_LATE;
+    use boxoffice_ledger::model::queue::FIRST_LATE;
     use serde_json::json;
 
     #[test]

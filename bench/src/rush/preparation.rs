@@ -5,12 +5,12 @@ use std::time::{Duration, Instant};
 
 use anyhow::Context;
 use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::merkle::Hash;
+use boxoffice_ledger::model::merkle::Hash;
 use serde_json::{Value, json};
 
 use super::crowd::{self, Crowd};
 use super::tally::Kind;
-use crate::client::Client;
+use crate::http::client::Client;
 use crate::setup::{self, Cluster};
 
 /// The price of a seat, in cents.

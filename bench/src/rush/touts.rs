@@ -16,7 +16,7 @@ use super::observer::position;
 use super::people::TOUT_EVERY;
 use super::preparation::LIMIT;
 use super::tally::{Kind, add};
-use crate::connection::{Reply, number_field, text_field};
+use crate::http::connection::{Reply, number_field, text_field};
 
 /// A tout gives up after this many turns, so that a sale without a working limit ends too.
 const TURNS_MAX: u32 = 4;

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 use tokio::time::sleep;
 
 use super::work::{Sample, Work};
-use crate::client::Client;
+use crate::http::client::Client;
 use crate::setup::{self, Cluster};
 
 const TICKETS_PER_ORDER: u32 = 4;

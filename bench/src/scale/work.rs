@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, ensure};
 use boxoffice_cluster_config::groups::CATALOG;
 
-use crate::client::Client;
+use crate::http::client::Client;
 
 /// The nodes of a shard. A run in which fewer have applied the entries of a group is invalid.
 pub const COPIES: u16 = 3;

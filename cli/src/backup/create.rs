@@ -12,23 +12,23 @@ use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::groups::{GroupCounts, Shard};
 use boxoffice_cluster_config::ids::{ClusterId, ClusterName, GroupId};
 use boxoffice_ledger::ids::{BackupId, MediaHash};
-use boxoffice_ledger::members::Members;
+use boxoffice_ledger::model::members::Members;
 use boxoffice_ledger::seats::ListedFile;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_node::archive::files::Files;
 use boxoffice_node::backup::archive::StoredFiles;
-use boxoffice_raft::bootstrap::shard_of;
 use boxoffice_raft::disk::RealDisk;
-use boxoffice_raft::history::{History, StoppedNode};
-use boxoffice_raft::rescue::Rescue;
+use boxoffice_raft::peers::bootstrap::shard_of;
+use boxoffice_raft::storage::history::{History, StoppedNode};
+use boxoffice_raft::storage::rescue::Rescue;
 use bytes::Bytes;
 use clap::Args;
 use futures::FutureExt;
 use serde_json::{Value, json};
 
 use super::{Output, print_progress};
+use crate::cluster::coverage;
 use crate::connection::Connection;
-use crate::coverage;
 use boxoffice_node::backup::chain::{self, ClusterInfo, Cut, GroupHistory, Reading};
 use boxoffice_node::backup::lists::{self, Queue};
 use boxoffice_node::backup::location::{Location, open_own};
@@ -38,7 +38,8 @@ use boxoffice_node::backup::replay::Replayed;
 use boxoffice_node::backup::restore::format_time;
 use boxoffice_node::backup::status::SharedStatus;
 use boxoffice_node::backup::target::Target;
-use boxoffice_node::{new_id, secret};
+use boxoffice_node::new_id;
+use boxoffice_node::process::secret;
 
 /// The interval at which the progress of the backup is polled.
 const LOOK: Duration = Duration::from_millis(300);

@@ -7,7 +7,7 @@ use clap::Args;
 use serde_json::{Value, json};
 
 use super::{ClusterBackups, LocationArgs, Output};
-use crate::output::table;
+use crate::terminal::output::table;
 use boxoffice_node::backup::reading::{Listed, Stored};
 use boxoffice_node::backup::restore::format_time;
 

@@ -14,7 +14,7 @@ use boxoffice_cluster_config::ids::ClusterId;
 use boxoffice_ledger::ids::BackupId;
 use clap::{Args, Subcommand};
 
-use super::output::Output;
+use super::terminal::output::Output;
 use boxoffice_node::backup::location::Location;
 use boxoffice_node::backup::reading::{self, Listed, Stored};
 use boxoffice_node::backup::target::Target;
@@ -71,7 +71,7 @@ impl LocationArgs {
         match (&self.from, &self.config) {
             (Some(dir), _) => Location::at(dir, self.key_file.as_deref()),
             (None, Some(path)) => {
-                let config = boxoffice_node::settings::read(path)?;
+                let config = boxoffice_node::process::settings::read(path)?;
                 Location::of_config(&config.backup, &config.data_dir)
             }
             (None, None) => bail!("no backup location: use --from or --config"),

@@ -12,14 +12,14 @@ use clap::Args;
 use serde_json::{Value, json};
 
 use super::{LocationArgs, Output, print_progress, select_backup};
-use crate::output::table;
 use crate::serve::secret_files;
+use crate::terminal::output::table;
 use boxoffice_node::backup::archive;
 use boxoffice_node::backup::reading::Stored;
 use boxoffice_node::backup::replay::{Replayed, Summary};
 use boxoffice_node::backup::restore::{Plan, format_time};
-use boxoffice_node::secret;
-use boxoffice_node::settings;
+use boxoffice_node::process::secret;
+use boxoffice_node::process::settings;
 
 /// Arguments.
 #[derive(Args)]

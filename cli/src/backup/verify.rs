@@ -10,7 +10,7 @@ use serde_json::json;
 
 use super::restore::{Speed, print_groups, value_of_groups};
 use super::{LocationArgs, Output, print_progress, select_backup};
-use crate::exit::VIOLATION;
+use crate::terminal::exit::VIOLATION;
 use boxoffice_node::backup::reading::Stored;
 use boxoffice_node::backup::replay::Replayed;
 use boxoffice_node::backup::restore::format_time;

@@ -8,10 +8,10 @@ use boxoffice_cluster_config::groups::Shard;
 use clap::Args;
 use serde_json::json;
 
+use super::coverage;
 use crate::connection::Connection;
-use crate::coverage;
-use crate::output::Output;
-use crate::write::{Attempt, definite_result};
+use crate::terminal::output::Output;
+use crate::terminal::write::{Attempt, definite_result};
 
 /// Arguments.
 #[derive(Args)]

@@ -11,10 +11,10 @@ use boxoffice_cluster_config::file::Config;
 use boxoffice_ledger::command::Role;
 use clap::Args;
 
+use crate::accounts::token;
 use crate::connection::{Connection, Target};
-use crate::output::Output;
 use crate::serve::read_config_anywhere;
-use crate::token;
+use crate::terminal::output::Output;
 
 /// The longest wait for nodes, in seconds.
 const WAIT_MAX_S: u64 = 24 * 3600;

@@ -12,7 +12,7 @@ use boxoffice_tls::issue::{CA_DAYS, Existing, Folder, NODE_DAYS, Validity};
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 
-use crate::output::Output;
+use crate::terminal::output::Output;
 
 /// Creates certificates.
 #[derive(Subcommand)]

@@ -8,8 +8,8 @@ use serde_json::json;
 
 use super::{member, wait_for_member, warn_about_holders};
 use crate::connection::Connection;
-use crate::output::Output;
-use crate::write::{Attempt, Consent, definite_result};
+use crate::terminal::output::Output;
+use crate::terminal::write::{Attempt, Consent, definite_result};
 
 /// Arguments.
 #[derive(Args)]

@@ -12,13 +12,13 @@ use boxoffice_cluster_config::groups::{GroupCounts, Shard};
 use boxoffice_cluster_config::ids::{ClusterName, NodeId};
 use boxoffice_cluster_config::sources::Sources;
 use boxoffice_cluster_config::tls::peer_name;
-use boxoffice_node::secret;
+use boxoffice_node::process::secret;
 use boxoffice_tls::issue::{CA_DAYS, Existing, Folder, NODE_DAYS, Validity};
 use clap::Args;
 use serde_json::{Value, json};
 
 use self::production::{Production, absolute, quoted};
-use crate::output::{Output, table_without};
+use crate::terminal::output::{Output, table_without};
 
 /// Arguments.
 #[derive(Args)]
@@ -73,7 +73,7 @@ struct Node {
 pub fn run(args: &InitArgs) -> anyhow::Result<ExitCode> {
     ensure!(ClusterName(args.cluster.clone()).is_valid(), "--cluster {:?}: use 1 to 64 characters of a-z, 0-9 and -", args.cluster);
     let nodes = nodes(args)?;
-    if matches!(boxoffice_node::files::is_empty_dir(&args.dir), Ok(false)) {
+    if matches!(boxoffice_node::process::files::is_empty_dir(&args.dir), Ok(false)) {
         bail!("{} is not empty; choose an empty or new directory", args.dir.display());
     }
     // Everything is read and validated before anything is written.

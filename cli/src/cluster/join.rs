@@ -10,16 +10,16 @@ use boxoffice_api::client::Client;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::ids::{ClusterId, ClusterName, NodeId};
 use boxoffice_ledger::level::Level;
-use boxoffice_raft::address_book::{self, AddressBook};
-use boxoffice_raft::bootstrap;
 use boxoffice_raft::disk::{Disk, RealDisk};
+use boxoffice_raft::peers::address_book::{self, AddressBook};
+use boxoffice_raft::peers::bootstrap;
 use clap::Args;
 use serde_json::json;
 
-use crate::output::Output;
-use crate::write::{Attempt, definite_result};
-use boxoffice_node::secret;
-use boxoffice_node::settings;
+use crate::terminal::output::Output;
+use crate::terminal::write::{Attempt, definite_result};
+use boxoffice_node::process::secret;
+use boxoffice_node::process::settings;
 
 /// The environment variable with the token, if there is no file.
 const TOKEN_VARIABLE: &str = "BOXOFFICE_JOIN_TOKEN";
@@ -58,7 +58,7 @@ pub async fn run(args: &JoinArgs) -> anyhow::Result<ExitCode> {
         return Ok(ExitCode::SUCCESS);
     }
     secret::read(&config.secret_file)?;
-    boxoffice_node::certificates::check(&config)?;
+    boxoffice_node::cluster::certificates::check(&config)?;
     // This check comes first, because the token can be used only once.
     ensure!(
         !address_book::is_taken(&RealDisk, &config.data_dir),

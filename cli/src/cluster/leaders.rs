@@ -7,7 +7,7 @@ use clap::Args;
 use serde_json::{Value, json};
 
 use crate::connection::Connection;
-use crate::output::{Output, table};
+use crate::terminal::output::{Output, table};
 use boxoffice_node::new_id;
 
 /// Arguments of `transfer-leader`.

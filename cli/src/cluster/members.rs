@@ -3,11 +3,11 @@
 use std::process::ExitCode;
 
 use boxoffice_api::backend::MemberView;
-use boxoffice_ledger::members::MemberState;
+use boxoffice_ledger::model::members::MemberState;
 
 use super::NodesArgs;
-use crate::coverage::has_shards;
-use crate::output::{Output, table_without};
+use super::coverage::has_shards;
+use crate::terminal::output::{Output, table_without};
 
 /// Lists the nodes.
 pub async fn run(args: &NodesArgs) -> anyhow::Result<ExitCode> {

@@ -3,15 +3,20 @@
 mod add;
 pub mod bootstrap;
 mod cert;
+pub mod check;
+pub mod coverage;
 mod drain;
 mod init;
 mod join;
 mod leaders;
+pub mod log;
 mod members;
 mod plan;
 mod remove;
+pub mod replay;
 mod status;
 mod time;
+pub mod top;
 
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
@@ -20,12 +25,12 @@ use anyhow::{Context as _, bail, ensure};
 use boxoffice_api::backend::MemberView;
 use boxoffice_api::client::Client;
 use boxoffice_cluster_config::groups::{GroupCounts, Shard};
-use boxoffice_ledger::members::MemberState;
+use boxoffice_ledger::model::members::MemberState;
 use clap::{Args, Subcommand};
 
 use super::connection::Connection;
-use super::coverage::{self, HOLDERS_MIN};
-use super::output::Output;
+use super::terminal::output::Output;
+use coverage::HOLDERS_MIN;
 
 /// The interval at which a command polls while it waits.
 const LOOK_EVERY: Duration = Duration::from_millis(500);

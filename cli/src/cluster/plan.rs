@@ -5,14 +5,14 @@ use std::process::ExitCode;
 use anyhow::bail;
 use boxoffice_api::backend::MemberView;
 use boxoffice_cluster_config::groups::{GroupCounts, Shard};
-use boxoffice_ledger::members::MemberState;
+use boxoffice_ledger::model::members::MemberState;
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser as _};
 use serde_json::{Value, json};
 
+use super::coverage;
 use crate::connection::Connection;
-use crate::coverage;
-use crate::output::Output;
+use crate::terminal::output::Output;
 
 /// Arguments.
 #[derive(Args)]
@@ -130,7 +130,7 @@ impl Step {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::coverage::tests::member;
+    use crate::cluster::coverage::tests::member;
 
     /// The plan for nodes 1, 2, ... with these shards, as `+SHARD` and `-NODE`.
     fn planned(nodes: &str, shards: u32) -> String {

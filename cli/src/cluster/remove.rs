@@ -6,14 +6,14 @@ use std::time::Duration;
 
 use boxoffice_api::backend::MemberView;
 use boxoffice_api::client::Client;
-use boxoffice_ledger::members::MemberState;
+use boxoffice_ledger::model::members::MemberState;
 use clap::Args;
 use serde_json::json;
 
 use super::{member, wait_for_member, warn_about_holders};
 use crate::connection::Connection;
-use crate::output::Output;
-use crate::write::{Attempt, Consent, definite_result};
+use crate::terminal::output::Output;
+use crate::terminal::write::{Attempt, Consent, definite_result};
 
 /// Arguments.
 #[derive(Args)]

@@ -6,13 +6,14 @@ use std::time::Duration;
 
 use boxoffice_api::backend::{GroupHealth, MemberView, NodeView};
 use boxoffice_api::client::Client;
-use boxoffice_ledger::members::MemberState;
+use boxoffice_ledger::model::members::MemberState;
 use serde_json::{Value, json};
 use tokio::time::timeout;
 
 use super::NodesArgs;
-use crate::output::{Output, level, table_without};
-use crate::{coverage, exit};
+use super::coverage;
+use crate::terminal::exit;
+use crate::terminal::output::{Output, level, table_without};
 
 /// The timeout of each node. A slower one counts as not responding.
 const TIMEOUT: Duration = Duration::from_secs(3);
@@ -164,7 +165,7 @@ mod tests {
     use boxoffice_api::backend::GroupView;
 
     use super::*;
-    use crate::coverage::tests::{member, status};
+    use crate::cluster::coverage::tests::{member, status};
 
     #[test]
     fn the_table_shows_nodes_that_are_silent_or_behind() {

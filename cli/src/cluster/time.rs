@@ -6,10 +6,10 @@ use std::process::ExitCode;
 use clap::Args;
 use serde_json::{Value, json};
 
+use super::coverage::{Survey, describe_missing};
 use crate::connection::Connection;
-use crate::coverage::{Survey, describe_missing};
-use crate::exit;
-use crate::output::{Output, table};
+use crate::terminal::exit;
+use crate::terminal::output::{Output, table};
 use boxoffice_node::new_id;
 
 /// Arguments.

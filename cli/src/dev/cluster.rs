@@ -21,7 +21,7 @@ use boxoffice_cluster_config::media::Media;
 use boxoffice_cluster_config::site::Site;
 use boxoffice_cluster_config::sources::is_setting;
 use boxoffice_cluster_config::tls::Tls;
-use boxoffice_node::stderr;
+use boxoffice_node::process::stderr;
 use boxoffice_raft::disk::RealDisk;
 
 use super::certificates;
@@ -71,13 +71,13 @@ impl LocalCluster {
             let checked = boxoffice_node::start::check_data_format(&data.join(format!("n{number}")));
             checked.context("another version wrote this data; `boxoffice dev --fresh` deletes it and starts over")?;
         }
-        let before = boxoffice_raft::bootstrap::shard_of(&RealDisk, &data.join("n1")).map(|shard| shard.count());
+        let before = boxoffice_raft::peers::bootstrap::shard_of(&RealDisk, &data.join("n1")).map(|shard| shard.count());
         if let Some(before) = before.filter(|before| *before != u32::from(options.shards)) {
             bail!("the cluster in {} was created with --shards {before}: use that, or delete its data with --fresh", data.display());
         }
         std::fs::create_dir_all(data).with_context(|| format!("cannot create {}", data.display()))?;
         let data = data.canonicalize().with_context(|| format!("cannot find {}", data.display()))?;
-        boxoffice_node::secret::create(&data.join("secret"))?;
+        boxoffice_node::process::secret::create(&data.join("secret"))?;
         let ports = free_ports(port, 2 * count + 1)?;
         let provider = Provider::prepare(&data, ports[usize::from(2 * count)])?;
         let tls = certificates::prepare(&data, count, options.insecure_peers)?;
@@ -193,7 +193,7 @@ fn write_configs(data: &Path, ports: &[u16], provider: &Provider, tls: &[Tls], o
 
 /// The nodes share this machine. Each gets its part of the cores, and at least one thread for each purpose.
 fn share_of_machine(nodes: u16) -> Threads {
-    let cores = boxoffice_node::scheduling::cores() / usize::from(nodes);
+    let cores = boxoffice_node::process::scheduling::cores() / usize::from(nodes);
     Threads { http: cores.max(1), consensus: (cores / 2).max(1) }
 }
 

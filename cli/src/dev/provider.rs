@@ -6,7 +6,7 @@ use std::process::{Child, Command, Stdio};
 use anyhow::Context;
 use boxoffice_cluster_config::payment::{Payment, ProviderKind};
 
-use boxoffice_node::secret;
+use boxoffice_node::process::secret;
 
 pub struct Provider {
     folder: PathBuf,

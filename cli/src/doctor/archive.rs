@@ -1,7 +1,7 @@
 //! Checks that every node has the files of the archived events.
 
 use super::{Finding, Verdict};
-use crate::top::sample::Sample;
+use crate::cluster::top::sample::Sample;
 
 /// A node fetches a missing file from the others at once. So a file that stays missing is lost, or cannot be stored.
 pub fn check(samples: &[&Sample]) -> Finding {

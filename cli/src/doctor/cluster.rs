@@ -5,14 +5,14 @@ use std::time::Duration;
 
 use boxoffice_api::backend::NodeView;
 use boxoffice_api::client::{Client, ClientError};
-use boxoffice_ledger::members::MemberState;
+use boxoffice_ledger::model::members::MemberState;
 use futures::future::join_all;
 use serde_json::Value;
 use tokio::time::timeout;
 
 use super::{FILES_ADVICE, FILES_FAIL, FILES_WARN, Finding, Verdict};
+use crate::cluster::top::sample::Sample;
 use crate::connection::Target;
-use crate::top::sample::Sample;
 
 /// The timeout of each node. A slower one counts as unreachable.
 const TIMEOUT: Duration = Duration::from_secs(5);
@@ -272,7 +272,7 @@ fn check_payments(events: Option<&Value>, per_second: u32) -> Finding {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::top::sample::tests::sample;
+    use crate::cluster::top::sample::tests::sample;
     use serde_json::json;
 
     fn node_responses(unready: Option<&str>, status: Value, metrics: &str) -> NodeResponses {

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use boxoffice_cluster_config::file::Config;
 
 use super::{Finding, Verdict};
-use crate::top::sample::Sample;
+use crate::cluster::top::sample::Sample;
 
 const ALL: &str = "the cluster";
 /// The age of the oldest unsent e-mail, in seconds.
@@ -66,7 +66,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::top::sample::tests::sample;
+    use crate::cluster::top::sample::tests::sample;
 
     fn found(metrics: &str) -> Vec<String> {
         let findings = check_deliveries(&[&sample(1, json!([]), ""), &sample(2, json!([]), metrics)]);

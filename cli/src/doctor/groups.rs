@@ -3,7 +3,7 @@
 use boxoffice_api::backend::{GroupHealth, MemberView, NodeView};
 
 use super::{Finding, Verdict};
-use crate::coverage::{self, HOLDERS_MIN, names};
+use crate::cluster::coverage::{self, HOLDERS_MIN, names};
 
 const ALL: &str = "the cluster";
 const LEADERS_ADVICE: &str = "start more nodes, or repair the network: a majority of each group's nodes must be connected";
@@ -36,10 +36,10 @@ fn check_holders(missing: &[u32], short: &[u32]) -> Finding {
 
 #[cfg(test)]
 mod tests {
-    use boxoffice_ledger::members::MemberState;
+    use boxoffice_ledger::model::members::MemberState;
 
     use super::*;
-    use crate::coverage::tests::{member, status};
+    use crate::cluster::coverage::tests::{member, status};
 
     fn found(members: &[MemberView], nodes: &[&NodeView]) -> Vec<String> {
         check(members, nodes).iter().map(|found| format!("{} {}", found.verdict.into_str(), found.detail)).collect()

@@ -10,7 +10,7 @@ use boxoffice_raft::disk::{Disk, RealDisk};
 use rustix::process::{Resource, getrlimit};
 
 use super::{FILES_ADVICE, FILES_FAIL, FILES_WARN, Finding, Verdict};
-use boxoffice_node::settings;
+use boxoffice_node::process::settings;
 
 const HERE: &str = "this machine";
 /// Free space on the disk of the data directory, in GiB.
@@ -36,7 +36,7 @@ pub fn check_machine(path: &Path) -> Vec<Finding> {
 }
 
 fn configuration(config: &Config, path: &Path) -> Finding {
-    match boxoffice_node::secret::read(&config.secret_file).and_then(|_| boxoffice_node::payment::open(config).map(|_| ())) {
+    match boxoffice_node::process::secret::read(&config.secret_file).and_then(|_| boxoffice_node::payments::open(config).map(|_| ())) {
         Ok(()) => Finding::new(Verdict::Ok, "configuration", HERE, format!("{} is valid, node {}", path.display(), config.node.0), ""),
         Err(error) => Finding::new(
             Verdict::Fail,
@@ -49,14 +49,14 @@ fn configuration(config: &Config, path: &Path) -> Finding {
 }
 
 fn permissions(config: &Config) -> Finding {
-    match boxoffice_node::permissions::exposed(config) {
+    match boxoffice_node::process::permissions::exposed(config) {
         exposed if exposed.is_empty() => Finding::new(Verdict::Ok, "permissions", HERE, "only the owner can read keys and data", ""),
         exposed => Finding::new(Verdict::Warn, "permissions", HERE, exposed.join("; "), "other users have access; run chmod go= on each"),
     }
 }
 
 fn certificates(config: &Config) -> Finding {
-    match boxoffice_node::certificates::check(config) {
+    match boxoffice_node::cluster::certificates::check(config) {
         Ok(notes) if notes.is_empty() => Finding::new(Verdict::Ok, "certificates", HERE, "valid for at least 30 days, or not used", ""),
         Ok(notes) => Finding::new(Verdict::Warn, "certificates", HERE, notes.join("; "), "run `boxoffice cluster cert renew`"),
         Err(error) => Finding::new(Verdict::Fail, "certificates", HERE, format!("{error:#}"), "run `boxoffice cluster cert renew`"),

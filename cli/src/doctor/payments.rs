@@ -1,8 +1,8 @@
 //! Checks of payments, from the metrics of all nodes: the provider's account, stuck steps, failed refunds, disputes and webhooks.
 
 use super::{Finding, Verdict};
-use crate::coverage;
-use crate::top::sample::Sample;
+use crate::cluster::coverage;
+use crate::cluster::top::sample::Sample;
 
 const ALL: &str = "the cluster";
 
@@ -72,7 +72,7 @@ pub fn check(samples: &[&Sample]) -> Vec<Finding> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::top::sample::tests::sample;
+    use crate::cluster::top::sample::tests::sample;
 
     /// The findings that are not ok, for one node with these metrics and a healthy one.
     fn problems(metrics: &[&str]) -> Vec<String> {

@@ -7,18 +7,18 @@ use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, anyhow};
+use boxoffice_api::auth::pass::holder;
 use boxoffice_api::beacon::BeaconKey;
 use boxoffice_api::client::{OwnPlace, QueueAudit, QueueCloseTime, QueueDraw};
-use boxoffice_api::pass::holder;
 use boxoffice_ledger::ids::PersonId;
 use clap::Args;
 use serde_json::{Value, json};
 
 use self::meaning::Meaning;
 use super::Common;
-use crate::exit;
-use crate::input;
-use crate::output::{Output, format_time};
+use crate::terminal::exit;
+use crate::terminal::input;
+use crate::terminal::output::{Output, format_time};
 
 /// The interval between progress messages.
 const TELL: Duration = Duration::from_secs(2);

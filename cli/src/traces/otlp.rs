@@ -8,7 +8,7 @@ use anyhow::Context as _;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::request_tag::LOG_TARGET;
 use boxoffice_cluster_config::trace::{self, Propagator};
-use boxoffice_node::telemetry;
+use boxoffice_node::process::telemetry;
 use bytes::Bytes;
 use opentelemetry::KeyValue;
 use opentelemetry::propagation::TextMapPropagator;

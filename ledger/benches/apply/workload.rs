@@ -3,12 +3,12 @@
 use boxoffice_ledger::command::{BlobChunk, BlockAction, Choice, HoldBounds, SaleAction, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, Request, RequestId, Slot, UserId};
 use boxoffice_ledger::machine::Machine;
+use boxoffice_ledger::model::plan::encode_plan;
+use boxoffice_ledger::model::plan::{Level, LevelIndex, Plan, Point, Row, Seat, SeatIndex, SeatKind, Section};
+use boxoffice_ledger::model::tickets::EntryTerms;
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::SeatOutcome;
-use boxoffice_ledger::plan::encode_plan;
-use boxoffice_ledger::plan::{Level, LevelIndex, Plan, Point, Row, Seat, SeatIndex, SeatKind, Section};
 use boxoffice_ledger::seats::SeatLedger;
-use boxoffice_ledger::tickets::EntryTerms;
 use boxoffice_ledger::time::{Millis, Timestamp};
 
 pub const SEATS: u32 = 100_000;

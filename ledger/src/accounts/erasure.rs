@@ -21,12 +21,12 @@ use minicbor::{CborLen, Decode, Encode};
 
 use super::{Account, AccountLedger, ERASED, News, Notice, check, not_found};
 use crate::audit::AuditAction;
-use crate::change::Change;
 use crate::command::{AccountCommand, ErasureCommand, Role};
 use crate::cow::CowKey;
 use crate::digest::hash_record;
 use crate::ids::{UserId, text};
-use crate::orders::order_of;
+use crate::model::change::Change;
+use crate::model::orders::order_of;
 use crate::outcome::{AccountOutcome, Obstacle, Rejection};
 use crate::time::Timestamp;
 

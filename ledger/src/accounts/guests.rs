@@ -10,10 +10,10 @@ use super::check;
 use super::purchase::Packed;
 use super::{Account, AccountLedger, RESETS_MAX, Reset, not_found};
 use crate::audit::AuditAction;
-use crate::change::Change;
 use crate::command::{GuestCommand, Role};
 use crate::ids::SecretHash;
 use crate::ids::{EventId, SessionId, UserId, text};
+use crate::model::change::Change;
 use crate::outcome::{AccountOutcome, Rejection, Reply};
 use crate::time::{Millis, Timestamp};
 

@@ -11,14 +11,14 @@ use minicbor::bytes::ByteSlice;
 use super::notices::offer_key;
 use super::purchase::{Packed, Purchase};
 use super::{AccountLedger, PURCHASE};
-use crate::change::Change;
 use crate::codec::CodecError;
 use crate::command::{Delivery, OrderRecord};
 use crate::digest::{Accumulator, RecordHasher};
 use crate::ids::{EventId, OrderId, TicketId, UserId};
-use crate::orders::order_of;
+use crate::model::change::Change;
+use crate::model::orders::order_of;
+use crate::model::tickets::TicketRecord;
 use crate::snapshot::FrameWriter;
-use crate::tickets::TicketRecord;
 
 /// The purchases of one user, ascending by the id of their order, and so by creation time.
 pub(super) type Holdings = Vec<Packed>;

@@ -7,10 +7,10 @@ use alloc::vec::Vec;
 use super::check;
 use super::{Account, AccountLedger, Key, not_found};
 use crate::audit::AuditAction;
-use crate::change::Change;
 use crate::command::KeyCommand;
 use crate::ids::SecretHash;
 use crate::ids::{UserId, text};
+use crate::model::change::Change;
 use crate::outcome::{AccountOutcome, Rejection, Reply};
 use crate::time::Timestamp;
 

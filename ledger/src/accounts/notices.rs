@@ -12,9 +12,9 @@ use super::{Account, AccountLedger, NOTICE, Notices, hash_record};
 use crate::command::{Delivery, Incident, Mail, OrderRecord, Role};
 use crate::cow::CowKey;
 use crate::ids::{EventId, HoldId, OrderId, Request, RequestId, SessionId, TicketId, UserId, WebhookId};
+use crate::model::tickets::{TicketRecord, TicketState};
 use crate::outcome::AccountOutcome;
 use crate::states::OrderState;
-use crate::tickets::{TicketRecord, TicketState};
 use crate::time::{Now, Steady, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
 

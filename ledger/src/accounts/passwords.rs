@@ -6,10 +6,10 @@ use alloc::vec::Vec;
 use super::check;
 use super::{Account, AccountLedger, News, Reset, not_found};
 use crate::audit::AuditAction;
-use crate::change::Change;
 use crate::command::PasswordCommand;
 use crate::ids::SecretHash;
 use crate::ids::{SessionId, UserId, text};
+use crate::model::change::Change;
 use crate::outcome::{AccountOutcome, Rejection, Reply};
 use crate::time::{Millis, Timestamp};
 

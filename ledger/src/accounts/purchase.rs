@@ -9,12 +9,12 @@ use minicbor::{CborLen, Decode, Encode};
 use crate::codec::{self, CodecError};
 use crate::command::OrderRecord;
 use crate::ids::{EventId, OrderId, TicketId, UserId};
+use crate::model::orders::order_of;
+use crate::model::plan::{AreaIndex, LevelIndex, SeatIndex};
+use crate::model::ticket_types::TypeNumber;
+use crate::model::tickets::{TicketOffer, TicketRecord};
 use crate::money::Currency;
-use crate::orders::order_of;
-use crate::plan::{AreaIndex, LevelIndex, SeatIndex};
 use crate::states::OrderState;
-use crate::ticket_types::TypeNumber;
-use crate::tickets::{TicketOffer, TicketRecord};
 use crate::time::Timestamp;
 
 /// Where the ids of the order and the event start in a packed purchase. The array and each id have a head of one byte.

@@ -5,10 +5,10 @@ use alloc::vec::Vec;
 use super::check::{self, malformed};
 use super::{Account, AccountLedger, Session, not_found};
 use crate::audit::AuditAction;
-use crate::change::Change;
 use crate::command::SessionCommand;
 use crate::ids::SecretHash;
 use crate::ids::{SessionId, UserId, text};
+use crate::model::change::Change;
 use crate::outcome::{AccountOutcome, Rejection, Reply};
 use crate::time::{Millis, Timestamp};
 

@@ -14,11 +14,11 @@ use super::{
     hash_identity, hash_pointer, not_found,
 };
 use crate::audit::AuditAction;
-use crate::change::Change;
 use crate::codec::{self, CodecError};
 use crate::command::Role;
 use crate::digest::Accumulator;
 use crate::ids::UserId;
+use crate::model::change::Change;
 use crate::outcome::{AccountOutcome, Rejection};
 use crate::snapshot::REMEMBERED;
 use crate::time::Timestamp;

@@ -1,9 +1,9 @@
 //! Tests of the blob store.
 
 use super::*;
-use crate::plan::encode_plan;
-use crate::plan::tests::small;
-use crate::plan::{Plan, SeatIndex};
+use crate::model::plan::encode_plan;
+use crate::model::plan::tests::small;
+use crate::model::plan::{Plan, SeatIndex};
 use alloc::vec;
 
 fn chunks(hash: u8, bytes: &[u8], size: usize) -> Vec<BlobChunk> {

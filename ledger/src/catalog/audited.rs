@@ -7,11 +7,11 @@ use alloc::vec::Vec;
 
 use super::CatalogLedger;
 use crate::audit::{Audit, AuditAction};
-use crate::backups::BackupCommand;
-use crate::change::Change;
 use crate::command::{Audited, CatalogCommand};
 use crate::ids::{BackupId, EventId, PerformerId, VenueId, text};
-use crate::members::MemberCommand;
+use crate::model::backup::BackupCommand;
+use crate::model::change::Change;
+use crate::model::members::MemberCommand;
 use crate::outcome::{CatalogOutcome, Reply};
 
 impl CatalogLedger {

@@ -8,10 +8,10 @@ use crate::limits::{
     DESCRIPTION_CHARS_MAX, EMAIL_BYTES_MAX, EVENT_DURATION_MAX, IMAGES_MAX, LABEL_CHARS_MAX, MIN_AGE_MAX, NAME_CHARS_MAX, PERFORMERS_MAX,
     STREET_ADDRESS_CHARS_MAX, TIME_ZONE_BYTES_MAX,
 };
+use crate::model::pricing::BPS;
+use crate::model::visitors::MARKS_MAX;
 use crate::outcome::Rejection;
-use crate::pricing::BPS;
 use crate::time::Millis;
-use crate::visitors::MARKS_MAX;
 
 /// The most sales summaries in one command.
 pub const SUMMARIES_MAX: usize = 10_000;

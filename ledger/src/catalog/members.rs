@@ -10,7 +10,7 @@ use super::{CatalogLedger, reply_of};
 use crate::ids::SecretHash;
 use crate::ids::{Request, Slot};
 use crate::level::Level;
-use crate::members::{
+use crate::model::members::{
     ADDRESS_BYTES_MAX, Founder, INVITATION_MAX, INVITATION_MIN, Invitation, MEMBERS_MAX, Member, MemberCommand, MemberState, Members,
     NUMBERS_MAX,
 };

@@ -7,16 +7,16 @@ use alloc::vec::Vec;
 use minicbor::{CborLen, Decode, Encode};
 
 use super::{CatalogLedger, DEMAND, VISITORS, hash_record};
-use crate::change::{Change, EventChange};
 use crate::command::{EventViews, SaleSummary};
 use crate::cow::CowMap;
-use crate::demand::{Demand, SALE_UNITS};
 use crate::digest::Accumulator;
 use crate::ids::EventId;
+use crate::model::change::{Change, EventChange};
+use crate::model::demand::{Demand, SALE_UNITS};
+use crate::model::visitors::Visitors;
 use crate::outcome::CatalogOutcome;
 use crate::snapshot::FrameWriter;
 use crate::time::Timestamp;
-use crate::visitors::Visitors;
 
 /// A visitor counts once in each of these periods: a day in UTC, in microseconds.
 const DAY_US: u64 = 24 * 3600 * 1_000_000;

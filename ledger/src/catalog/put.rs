@@ -5,11 +5,11 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::{CatalogLedger, check, hash_event, hash_performer, hash_summary, hash_venue};
-use crate::change::{Change, EventChange};
 use crate::command::{Event, EventStatus, Performer, SaleSummary, SaleTerms, Venue};
 use crate::ids::{EventId, PlanHash, Request, Slot, VenueId};
+use crate::model::change::{Change, EventChange};
+use crate::model::plan::PlanIndex;
 use crate::outcome::{CatalogOutcome, Rejection};
-use crate::plan::PlanIndex;
 use crate::requests::Write;
 use crate::time::Timestamp;
 

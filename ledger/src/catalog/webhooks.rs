@@ -5,15 +5,15 @@ use alloc::format;
 use super::check::malformed;
 use super::put::{next_version, not_found, versioned};
 use super::{CatalogLedger, reply_of};
-use crate::change::ChangeId;
 use crate::ids::WebhookId;
-use crate::outcome::{CatalogOutcome, Rejection, Reply};
-use crate::requests::Write;
-use crate::time::Timestamp;
-use crate::webhooks::{
+use crate::model::change::ChangeId;
+use crate::model::webhooks::{
     CURSORS_MAX, DELIVERIES_MAX, GIVE_UP_AFTER, OLD_SECRET_FOR, OWNED_MAX, RECENT_MAX, TEXT_BYTES_MAX, TYPE_BYTES_MAX, TYPES_MAX,
     URL_BYTES_MAX, WEBHOOKS_MAX, Webhook, WebhookCommand, WebhookCursor, WebhookReport, Webhooks,
 };
+use crate::outcome::{CatalogOutcome, Rejection, Reply};
+use crate::requests::Write;
+use crate::time::Timestamp;
 
 type Outcome = Result<CatalogOutcome, Rejection>;
 

@@ -3,8 +3,8 @@
 use super::{Audited, BlobChunk, Event, EventViews, Performer, SaleSummary, Venue};
 use crate::ids::{EventId, Request};
 use crate::level::Level;
+use crate::model::webhooks::WebhookCommand;
 use crate::time::Millis;
-use crate::webhooks::WebhookCommand;
 use alloc::string::String;
 use alloc::vec::Vec;
 use minicbor::{CborLen, Decode, Encode};
@@ -93,10 +93,10 @@ pub enum CatalogCommand {
     Webhook(#[n(0)] WebhookCommand),
     /// Members of the cluster.
     #[n(9)]
-    Member(#[n(0)] crate::members::MemberCommand),
+    Member(#[n(0)] crate::model::members::MemberCommand),
     /// Backups, and the settlement of payments after a restore.
     #[n(10)]
-    BackupStatus(#[n(0)] crate::backups::BackupCommand),
+    BackupStatus(#[n(0)] crate::model::backup::BackupCommand),
     /// Only advances the time.
     #[n(11)]
     Pulse,

@@ -1,10 +1,10 @@
 //! Records that event groups send to user groups: tickets, orders, and the reasons for some e-mails.
 
 use crate::ids::{EventId, HoldId, OrderId, UserId};
+use crate::model::orders::DisputeState;
+use crate::model::tickets::TicketRecord;
 use crate::money::Currency;
-use crate::orders::DisputeState;
 use crate::states::OrderState;
-use crate::tickets::TicketRecord;
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
 

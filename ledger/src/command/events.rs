@@ -5,9 +5,9 @@ use alloc::vec::Vec;
 
 use super::{RefundPolicy, RefundWho, SaleTerms};
 use crate::ids::{EventId, MediaHash, PerformerId, PlanHash, UserId, VenueId};
-use crate::orders::included_tax;
+use crate::model::orders::included_tax;
+use crate::model::tickets::Reentry;
 use crate::states::SaleState;
-use crate::tickets::Reentry;
 use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
 use strum::{EnumString, IntoStaticStr, VariantArray, VariantNames};
@@ -286,7 +286,7 @@ pub struct SaleSummary {
 pub struct EventViews {
     #[n(0)]
     pub event: EventId,
-    /// Their [marks](crate::visitors): at most 256, the lowest.
+    /// Their [marks](crate::model::visitors): at most 256, the lowest.
     #[n(1)]
     pub visitors: Vec<u32>,
 }

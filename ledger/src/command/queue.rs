@@ -9,9 +9,9 @@ use alloc::vec::Vec;
 
 use super::HoldBounds;
 use crate::ids::{EventId, PersonId, Request, UserId};
-use crate::merkle::Hash;
-use crate::origin::Origin;
-use crate::queue::{Commitment, Identity, QueueAction, QueueTerms, drand};
+use crate::model::merkle::Hash;
+use crate::model::origin::Origin;
+use crate::model::queue::{Commitment, Identity, QueueAction, QueueTerms, drand};
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
 
@@ -36,7 +36,7 @@ pub enum QueueCommand {
     Join {
         #[n(0)]
         event: EventId,
-        #[cbor(n(1), with = "crate::queue::packed")]
+        #[cbor(n(1), with = "crate::model::queue::packed")]
         people: Vec<PersonId>,
     },
     /// End early joining: fix the people in the draw, and the root of their tree.
@@ -176,7 +176,7 @@ pub enum QueueCommand {
         #[n(1)]
         event: EventId,
         /// 1 to 500.
-        #[cbor(n(2), with = "crate::queue::packed")]
+        #[cbor(n(2), with = "crate::model::queue::packed")]
         people: Vec<PersonId>,
         /// The reason, at most 255 characters.
         #[n(3)]

@@ -3,12 +3,12 @@
 use super::{ArchiveCommand, Audited, BlobChunk, BlockAction, Choice, HoldBounds, MoneyCommand, QueueCommand, SaleAction, SaleTerms};
 use crate::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, Request, TicketId, UserId};
 use crate::level::Level;
-use crate::orders::Actor;
-use crate::plan::{AreaIndex, LevelIndex, SeatIndex};
-use crate::pricing::Policy;
-use crate::promos::PromoAction;
-use crate::ticket_types::TypeNumber;
-use crate::tickets::TicketAction;
+use crate::model::orders::Actor;
+use crate::model::plan::{AreaIndex, LevelIndex, SeatIndex};
+use crate::model::pricing::Policy;
+use crate::model::promos::PromoAction;
+use crate::model::ticket_types::TypeNumber;
+use crate::model::tickets::TicketAction;
 use crate::time::Timestamp;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -320,5 +320,5 @@ pub enum SeatCommand {
     /// Commands of the level after the newest of this version.
     #[cfg(debug_assertions)]
     #[n(100)]
-    Next(#[n(0)] crate::next_level::Next),
+    Next(#[n(0)] crate::testing::next_level::Next),
 }

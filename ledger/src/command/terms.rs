@@ -5,11 +5,11 @@ use alloc::vec::Vec;
 
 use super::RefundPolicy;
 use crate::limits::{HOLD_TTL_RANGE, OFFER_TTL_MAX, PRICE_MAX};
+use crate::model::pricing::{Policy, invalid_policies_field};
+use crate::model::ticket_types::{TicketType, TypeNumber, invalid_types_field};
+use crate::model::tickets::EntryTerms;
 use crate::money::Currency;
 use crate::outcome::Rejection;
-use crate::pricing::{Policy, invalid_policies_field};
-use crate::ticket_types::{TicketType, TypeNumber, invalid_types_field};
-use crate::tickets::EntryTerms;
 use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
 

@@ -11,9 +11,9 @@ use crate::catalog::CatalogLedger;
 use crate::codec::CodecError;
 use crate::command::CatalogCommand;
 use crate::machine::Machine;
-use crate::members::{Founder, MemberCommand};
+use crate::model::members::{Founder, MemberCommand};
 use crate::seats::SeatLedger;
-use crate::testing::frames;
+use crate::testing::checks::frames;
 use crate::time::Timestamp;
 
 /// The first level that this build does not know.

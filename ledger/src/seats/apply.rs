@@ -3,26 +3,26 @@
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
+use super::booking::hold::Buyer;
+use super::booking::lifecycle::{forget_before, not_found};
+use super::booking::seating_index::SeatingIndex;
 use super::event::EventSale;
-use super::hold::Buyer;
-use super::lifecycle::{forget_before, not_found};
-use super::pay::Decision;
-use super::refund::RefundRequest;
+use super::payments::pay::Decision;
+use super::payments::refund::RefundRequest;
 use super::schedule::Agenda;
-use super::seating_index::SeatingIndex;
 use super::transaction::Transaction;
 use super::validate::{self, malformed};
 use super::{SeatLedger, archive, hashes};
-use crate::change::Change;
 use crate::codec::{self, CodecError};
 use crate::command::{MoneyCommand, SaleTerms, SeatCommand};
 use crate::digest::Digest;
 use crate::ids::{EventId, OrderId, PlanHash, RefundId, Slot};
 use crate::level::Level;
 use crate::machine::Machine;
-use crate::orders::order_of;
+use crate::model::change::Change;
+use crate::model::orders::order_of;
+use crate::model::promos::PromoAction;
 use crate::outcome::{Rejection, Reply, SeatOutcome};
-use crate::promos::PromoAction;
 use crate::requests::{Requests, Write};
 use crate::states::SaleState;
 use crate::time::{Millis, Now, Steady};
@@ -61,7 +61,7 @@ impl Machine for SeatLedger {
 
     #[cfg(debug_assertions)]
     fn needed_level(command: &SeatCommand) -> Level {
-        crate::next_level::needed(command)
+        crate::testing::next_level::needed(command)
     }
 
     fn event_to_recall(command: &SeatCommand, outcome: &SeatOutcome) -> Option<EventId> {
@@ -104,14 +104,14 @@ impl Machine for SeatLedger {
 
     fn encode_command(command: &SeatCommand) -> Vec<u8> {
         #[cfg(debug_assertions)]
-        return crate::next_level::encode(command);
+        return crate::testing::next_level::encode(command);
         #[cfg(not(debug_assertions))]
         codec::encode(command)
     }
 
     fn decode_command(bytes: &[u8]) -> Result<SeatCommand, CodecError> {
         #[cfg(debug_assertions)]
-        if let Some(command) = crate::next_level::decode(bytes) {
+        if let Some(command) = crate::testing::next_level::decode(bytes) {
             return Ok(command);
         }
         let command = codec::decode(bytes)?;
@@ -294,7 +294,7 @@ impl SeatLedger {
     }
 
     fn create_event(&mut self, event: EventId, plan_hash: PlanHash, terms: &SaleTerms, changes: &mut Vec<Change>) -> Result<(), Rejection> {
-        if self.has_event(event) && !(crate::planted::creates_archived_events() && self.stubs.archived(event).is_some()) {
+        if self.has_event(event) && !(crate::testing::planted::creates_archived_events() && self.stubs.archived(event).is_some()) {
             return Ok(());
         }
         let sale = self.new_sale(event, plan_hash, terms)?;

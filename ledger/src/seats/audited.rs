@@ -7,15 +7,15 @@ use alloc::vec::Vec;
 
 use super::SeatLedger;
 use crate::audit::{Audit, AuditAction};
-use crate::change::Change;
 use crate::command::{Audited, MoneyCommand, QueueCommand, SeatCommand};
 use crate::ids::{EventId, text};
+use crate::model::change::Change;
+use crate::model::orders::{Tender, order_of};
+use crate::model::promos::PromoAction;
+use crate::model::queue::QueueAction;
+use crate::model::tickets::TicketAction;
 use crate::money::Money;
-use crate::orders::{Tender, order_of};
 use crate::outcome::{Reply, SeatOutcome};
-use crate::promos::PromoAction;
-use crate::queue::QueueAction;
-use crate::tickets::TicketAction;
 
 impl SeatLedger {
     /// The group's audit trail.

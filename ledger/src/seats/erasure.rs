@@ -5,10 +5,10 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::SeatLedger;
-use super::lifecycle::not_found;
+use super::booking::lifecycle::not_found;
 use super::transaction::Transaction;
 use crate::ids::{EventId, OrderId, TicketId};
-use crate::orders::{Actor, Refund};
+use crate::model::orders::{Actor, Refund};
 use crate::outcome::{Rejection, SeatOutcome};
 
 impl Refund {

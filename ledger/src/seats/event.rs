@@ -5,26 +5,26 @@ use alloc::sync::Arc;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::free_seats::FreeSeats;
+use super::booking::free_seats::FreeSeats;
+use super::booking::persons::Persons;
+use super::booking::prices::PriceBook;
+use super::booking::promos::PromoBook;
+use super::booking::sale_round::SaleRound;
+use super::booking::seating_index::SeatingIndex;
+use super::booking::waitlist::Waitlist;
 use super::hashes;
-use super::persons::Persons;
-use super::prices::PriceBook;
-use super::promos::PromoBook;
 use super::queue::Queue;
 use super::records::{AreaCell, Counts, Hold, UserCount};
-use super::sale_round::SaleRound;
 use super::seat_records::Cells;
-use super::seating_index::SeatingIndex;
 use super::tickets::TicketBook;
-use super::waitlist::Waitlist;
 use crate::command::{Delivery, OrderRecord, SaleSummary, SaleTerms};
 use crate::cow::{CowMap, CowSet};
 use crate::ids::{EventId, HoldId, OrderId, PlanHash, TicketId, UserId};
-use crate::orders::{Order, Ticket, TicketPlace, order_of};
+use crate::model::orders::{Order, Ticket, TicketPlace, order_of};
+use crate::model::plan::{AreaIndex, LevelIndex, Plan, PlanIndex, SeatIndex};
+use crate::model::tickets::TicketRecord;
 use crate::outcome::{HoldInfo, Rejection};
-use crate::plan::{AreaIndex, LevelIndex, Plan, PlanIndex, SeatIndex};
 use crate::states::{SaleState, SeatState};
-use crate::tickets::TicketRecord;
 use crate::time::{Now, Timestamp};
 
 /// The sale of one event. A clone shares all chunks of its records.

@@ -11,9 +11,9 @@ use super::records::{AreaCell, Cell, Hold, UserCount};
 use crate::command::{Delivery, OrderRecord, SaleTerms};
 use crate::digest::RecordHasher;
 use crate::ids::{EventId, PlanHash, UserId};
-use crate::orders::{Attempt, Order, Ticket, TicketPlace};
-use crate::plan::{AreaIndex, SeatIndex};
-use crate::tickets::TicketRecord;
+use crate::model::orders::{Attempt, Order, Ticket, TicketPlace};
+use crate::model::plan::{AreaIndex, SeatIndex};
+use crate::model::tickets::TicketRecord;
 use crate::time::Now;
 
 const CLOCK: u32 = 100;

@@ -6,19 +6,19 @@ use alloc::string::String;
 use alloc::vec;
 
 use super::SeatLedger;
+use super::booking::lifecycle::forget_before;
 use super::event::EventSale;
 use super::hashes;
-use super::lifecycle::forget_before;
 use super::records::{AreaCell, Cell, Hold, TTLS_MAX, UserCount};
 use super::schedule::Agenda;
 use crate::digest::Accumulator;
 use crate::ids::UserId;
 use crate::limits::{HOLD_TTL_RANGE, OFFER_TTL_MAX};
-use crate::orders::{Attempt, Order, TicketPlace};
-use crate::origin::Origin;
-use crate::plan::{AreaIndex, SeatIndex};
+use crate::model::orders::{Attempt, Order, TicketPlace};
+use crate::model::origin::Origin;
+use crate::model::plan::{AreaIndex, SeatIndex};
+use crate::model::tickets::Reentry;
 use crate::states::{HoldState, OrderState, SaleState, SeatState};
-use crate::tickets::Reentry;
 use crate::time::Millis;
 
 type Check = Result<(), String>;
@@ -32,9 +32,9 @@ macro_rules! must {
     };
 }
 
-mod money;
-mod price;
-mod promo;
+mod payments;
+mod prices;
+mod promos;
 mod queue;
 mod tickets;
 mod waitlist;
@@ -157,8 +157,8 @@ pub(super) fn check_event(sale: &EventSale, ledger: &SeatLedger) -> Check {
     let (mut receipts, mut cards) = (BTreeSet::new(), BTreeMap::<u64, u32>::new());
     for (&id, order) in sale.orders.sorted() {
         must!(id == order.id && id.slot() == sale.id.slot(), "order {id} has the wrong key or slot");
-        promo::check_order(sale, order).map_err(|what| format!("order {id}: {what}"))?;
-        money::check(sale, order).map_err(|what| format!("order {id}: {what}"))?;
+        promos::check_order(sale, order).map_err(|what| format!("order {id}: {what}"))?;
+        payments::check(sale, order).map_err(|what| format!("order {id}: {what}"))?;
         claim_tickets(order, &mut cells, &mut areas).map_err(|what| format!("order {id}: {what}"))?;
         let owned = order.tickets.iter().filter(|ticket| !ticket.void).count() as u32;
         if owned > 0 {
@@ -180,8 +180,8 @@ pub(super) fn check_event(sale: &EventSale, ledger: &SeatLedger) -> Check {
     must!(sale.persons.totals.sorted() == sale.person_totals().sorted(), "the seats of people do not match those of their accounts");
     must!(sale.holding.iter().eq(sale.holders_in_queue().iter()), "the users who hold seats do not match the holds");
     check_book(sale)?;
-    promo::check(sale)?;
-    price::check(sale)?;
+    promos::check(sale)?;
+    prices::check(sale)?;
     sale.queue().map_or(Ok(()), queue::check)?;
     waitlist::check(sale)?;
     check_derived(sale)
@@ -199,7 +199,7 @@ fn check_hold(sale: &EventSale, hold: &Hold, ledger: &SeatLedger) -> Check {
     let forgotten = forget_before(ledger.now.steady).is_some_and(|before| hold.ended_at <= before);
     must!(hold.is_live() || !forgotten, "it should have been deleted");
     must!(hold.items.count() > 0, "it is empty");
-    promo::check_hold(sale, hold)?;
+    promos::check_hold(sale, hold)?;
     tickets::check_hold(sale, hold)?;
     must!(hold.items.as_slice().is_sorted_by(|left, right| left.place < right.place), "its lines are out of order");
     must!(hold.state != HoldState::Active || sale.head.state != SaleState::Cancelled, "it is Active although the sale is cancelled");
@@ -259,7 +259,7 @@ fn claim_places(areas: &mut [AreaCell], area: AreaIndex, state: SeatState, count
 
 fn check_seats(sale: &EventSale, expected: &[Cell]) -> Check {
     for (number, (cell, expected)) in sale.cells.iter().zip(expected).enumerate() {
-        let off_sale = matches!(cell.state, SeatState::Blocked | SeatState::Killed) && promo::may_be_off_sale(sale, number as u32, cell);
+        let off_sale = matches!(cell.state, SeatState::Blocked | SeatState::Killed) && promos::may_be_off_sale(sale, number as u32, cell);
         must!(cell == *expected || (off_sale && *expected == Cell::FREE), "seat {number} is {cell:?}, but its owner expects {expected:?}");
     }
     Ok(())
@@ -286,7 +286,7 @@ fn check_users(sale: &EventSale, expected: &BTreeMap<UserId, UserCount>) -> Chec
         must!(sale.users.get(user) == Some(count), "user {user} has {count:?}, not {:?}", sale.users.get(user));
         let limit = sale.terms.per_user_limit;
         #[cfg(debug_assertions)]
-        let limit = crate::next_level::per_user_limit(crate::level::Level::newest(), limit);
+        let limit = crate::testing::next_level::per_user_limit(crate::level::Level::newest(), limit);
         let is_limited = limit > 0 && sale.terms.version == 0 && !exempt.contains(user);
         must!(!is_limited || count.total() <= limit, "user {user} has {count:?} of at most {limit}");
     }

@@ -16,70 +16,41 @@
 //! `transaction` changes seats, areas, holds, orders and users together with everything derived from them. The modules of the commands
 //! change the other records.
 
-mod address_limits;
-mod allocation;
 mod apply;
 mod archive;
 mod audited;
-mod best_available;
-mod card_limits;
-mod corrections;
+mod booking;
 mod deadlines;
 mod erasure;
 mod event;
-mod free_seats;
 mod hashes;
-mod hold;
 mod invariants;
-mod lifecycle;
-mod pay;
-mod persons;
-mod prices;
-mod promo_codes;
-mod promos;
-mod provider_reports;
+mod payments;
 mod queue;
-mod queue_close;
-mod queue_commands;
-mod queue_crowd;
 mod records;
-mod refund;
-mod refund_progress;
-mod reprice;
-mod rules;
-mod sale_round;
-mod scan;
 mod schedule;
 mod seat_records;
-mod seating_index;
 mod snapshot;
-mod stubs;
 mod tickets;
 mod transaction;
-mod transfer;
-mod typed_prices;
-mod undo;
 mod validate;
 mod view;
-mod waitlist;
-mod waitlist_lines;
-mod waitlist_offers;
 
+pub use archive::stubs::{ListedFile, Stub, Stubs};
+pub use booking::prices::{DueStep, PriceView};
+pub use booking::promos::{AllocationView, Promo, Tally};
+pub use booking::waitlist::WaitlistView;
 pub use event::{EventSale, OrderView};
-pub use prices::{DueStep, PriceView};
-pub use promos::{AllocationView, Promo, Tally};
+pub use payments::refund_progress::{Incidents, RefundProgress};
+pub use queue::crowd::Inside;
 pub use queue::{Closing, Draw, Queue, QueueEntry, QueueState, QueueStep};
-pub use queue_crowd::Inside;
 pub use records::{Counts, Hold, Item, Lapses, UserCount};
-pub use refund_progress::{Incidents, RefundProgress};
 pub use snapshot::{ArchiveCodec, EncodedEvent};
-pub use stubs::{ListedFile, Stub, Stubs};
 pub use tickets::{Conflict, DeadCode, Gate};
 #[cfg(debug_assertions)]
 pub(crate) use transaction::Transaction;
 #[cfg(debug_assertions)]
 pub(crate) use validate::event_of;
-pub use waitlist::WaitlistView;
 
 use alloc::collections::BTreeMap;
 use alloc::sync::Arc;

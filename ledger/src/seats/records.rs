@@ -8,13 +8,13 @@ use core::slice;
 use crate::command::SaleTerms;
 use crate::ids::{HoldId, OrderId, UserId};
 use crate::limits::HOLD_ITEMS_MAX;
-use crate::orders::TicketPlace;
-use crate::origin::Origin;
+use crate::model::orders::TicketPlace;
+use crate::model::origin::Origin;
+use crate::model::plan::{AreaIndex, SeatIndex};
+use crate::model::promos::{AllocationIndex, Applied};
+use crate::model::ticket_types::TicketQuote;
 use crate::outcome::HoldInfo;
-use crate::plan::{AreaIndex, SeatIndex};
-use crate::promos::{AllocationIndex, Applied};
 use crate::states::{HoldState, SeatState};
-use crate::ticket_types::TicketQuote;
 use crate::time::{Millis, Now, Steady};
 use minicbor::{CborLen, Decode, Decoder, Encode, Encoder};
 

@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use super::deadlines::{Deadlines, Due};
 use super::event::EventSale;
 use crate::ids::{AttemptId, EventId, HoldId, OrderId, RefundId};
-use crate::orders::{Attempt, Order};
+use crate::model::orders::{Attempt, Order};
 use crate::states::{HoldState, RefundState, SaleState};
 use crate::time::Steady;
 

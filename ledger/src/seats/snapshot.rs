@@ -2,8 +2,8 @@
 //! The digest at the end verifies the result.
 
 mod archive;
-mod price;
-mod promo;
+mod prices;
+mod promos;
 mod queue;
 mod scans;
 
@@ -13,17 +13,17 @@ use alloc::vec::Vec;
 pub use archive::{ArchiveCodec, EncodedEvent};
 
 use super::SeatLedger;
+use super::archive::stubs;
+use super::booking::sale_round::SaleRound;
+use super::booking::waitlist::{ListedPlace, WaitlistEntry};
 use super::event::EventSale;
 use super::records::{AreaCell, Cell, Hold};
-use super::sale_round::SaleRound;
-use super::stubs;
-use super::waitlist::{ListedPlace, WaitlistEntry};
 use crate::codec::{CodecError, read_record};
 use crate::command::SaleTerms;
 use crate::ids::{EventId, PersonId, PlanHash, UserId};
 use crate::machine::Machine;
-use crate::orders::{Order, TicketPlace};
-use crate::plan::{AreaIndex, SeatIndex};
+use crate::model::orders::{Order, TicketPlace};
+use crate::model::plan::{AreaIndex, SeatIndex};
 use crate::snapshot::{BLOB, FrameReader, FrameWriter, Header, REMEMBERED};
 use crate::states::{HoldState, SaleState, SeatState};
 use crate::time::Timestamp;
@@ -117,8 +117,8 @@ fn read_part(open: Option<&mut EventSale>, kind: u8, bytes: &[u8]) -> Result<(),
         OFF_SALE => read_off_sale(sale?, &read_record(bytes)?),
         HOLD => read_hold(sale?, read_record(bytes)?),
         ORDER => read_order(sale?, read_record(bytes)?),
-        price::LEVELS..=price::CHANGES => price::read(sale?, kind, bytes),
-        promo::ALLOCATIONS..=promo::CODES => promo::read(sale?, kind, bytes),
+        prices::LEVELS..=prices::CHANGES => prices::read(sale?, kind, bytes),
+        promos::ALLOCATIONS..=promos::CODES => promos::read(sale?, kind, bytes),
         queue::QUEUE..=queue::BYPASSES => queue::read(sale?, kind, bytes),
         WAITLIST => read_waiting(sale?, read_record(bytes)?),
         LISTED_PLACE => read_listed_place(sale?, read_record(bytes)?),
@@ -130,8 +130,8 @@ fn read_part(open: Option<&mut EventSale>, kind: u8, bytes: &[u8]) -> Result<(),
 
 /// Derives the counters and indexes of an event whose records have been read.
 fn finish_event(mut sale: EventSale) -> Result<EventSale, CodecError> {
-    promo::keep(&mut sale);
-    price::check(&sale)?;
+    promos::keep(&mut sale);
+    prices::check(&sale)?;
     sale.derive();
     sale.derive_promos();
     sale.derive_prices();
@@ -198,8 +198,8 @@ fn write_event(sale: &EventSale, writer: &mut FrameWriter<'_>) {
     if !off.blocked.is_empty() || !off.killed.is_empty() {
         writer.record(OFF_SALE, &off);
     }
-    promo::write(&sale.promos, writer);
-    price::write(&sale.prices, writer);
+    promos::write(&sale.promos, writer);
+    prices::write(&sale.prices, writer);
     sale.holds.sorted().into_iter().for_each(|(_, hold)| writer.record(HOLD, hold));
     sale.orders.sorted().into_iter().for_each(|(_, order)| writer.record(ORDER, order));
     scans::write(&sale.book, writer);
@@ -215,7 +215,7 @@ fn read_event(ledger: &SeatLedger, record: EventRecord) -> Result<EventSale, Cod
     (sale.head.state, sale.head.receipts) = (record.state, record.receipts);
     sale.round = record.round;
     sale.waitlist.sales_end = record.sales_end;
-    sale.prices = super::prices::PriceBook::default();
+    sale.prices = super::booking::prices::PriceBook::default();
     if record.areas.len() != sale.areas.len() {
         return Err(CodecError::broken("a wrong number of areas"));
     }

@@ -8,14 +8,14 @@ use super::event::EventSale;
 use super::hashes;
 use super::records::{Cell, Counts, Hold, Item, UserCount};
 use super::schedule::Agenda;
-use crate::change::Change;
 use crate::command::Delivery;
 use crate::digest::Accumulator;
 use crate::ids::{AttemptId, HoldId, OrderId, UserId};
 use crate::level::Level;
-use crate::orders::{Attempt, Order, TicketPlace};
+use crate::model::change::Change;
+use crate::model::orders::{Attempt, Order, TicketPlace};
+use crate::model::plan::{AreaIndex, SeatIndex};
 use crate::outbox::{Outbox, target_of};
-use crate::plan::{AreaIndex, SeatIndex};
 use crate::states::{HoldState, OrderState, SaleState, SeatState};
 use crate::time::Now;
 

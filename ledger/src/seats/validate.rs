@@ -1,8 +1,8 @@
 //! Validation of commands: checks that do not depend on state that changes. A command that is refused here can never become valid, so the
 //! refusal is not remembered under the request's id.
 
-mod money;
-mod promo;
+mod payments;
+mod promos;
 mod queue;
 
 use alloc::collections::BTreeSet;
@@ -10,15 +10,15 @@ use alloc::format;
 use alloc::string::String;
 
 use super::event::EventSale;
-use super::transfer::is_valid_email;
+use super::tickets::transfer::is_valid_email;
 use crate::command::{Choice, SeatCommand};
 use crate::ids::{EventId, HoldId, OrderId, TicketId};
 use crate::limits::{BLOCK_SEATS_MAX, HOLD_ITEMS_MAX, PAYMENT_CODE_BYTES_MAX, PAYMENT_METHOD_BYTES_MAX, PRICE_MAX, REASON_CHARS_MAX};
-use crate::orders::order_of;
+use crate::model::orders::order_of;
+use crate::model::plan::{AREA_CAPACITY_MAX, AreaIndex, SeatIndex};
+use crate::model::pricing::Policy;
+use crate::model::tickets::{GATE_CHARS_MAX, GATE_USERS_MAX, TicketAction};
 use crate::outcome::Rejection;
-use crate::plan::{AREA_CAPACITY_MAX, AreaIndex, SeatIndex};
-use crate::pricing::Policy;
-use crate::tickets::{GATE_CHARS_MAX, GATE_USERS_MAX, TicketAction};
 
 const ACKS_MAX: usize = 4096;
 
@@ -67,7 +67,7 @@ pub(crate) fn check(command: &SeatCommand, sale: Option<&EventSale>) -> Result<(
         SeatCommand::SetCapacity { area, capacity, .. } => check_capacity(*area, *capacity, sale),
         SeatCommand::Hold { event, hold, choice, promo, .. } => {
             check_hold_slot(*event, *hold)?;
-            promo.as_deref().map_or(Ok(()), |code| promo::check_code("/promo", code))?;
+            promo.as_deref().map_or(Ok(()), |code| promos::check_code("/promo", code))?;
             check_choice(choice, sale)
         }
         SeatCommand::Extend { event, hold, .. } | SeatCommand::Release { event, hold, .. } | SeatCommand::SetTypes { event, hold, .. } => {
@@ -86,7 +86,7 @@ pub(crate) fn check(command: &SeatCommand, sale: Option<&EventSale>) -> Result<(
             check_order_slot(*event, *order)?;
             at_most("/reference", reference, PAYMENT_METHOD_BYTES_MAX)
         }
-        SeatCommand::Money(command) => money::check(command),
+        SeatCommand::Money(command) => payments::check(command),
         SeatCommand::Queue(command) => queue::check(command),
         SeatCommand::PayUnknown { event, order, .. } | SeatCommand::Captured { event, order, .. } => check_order_slot(*event, *order),
         SeatCommand::Void { tickets, reason, .. } => {
@@ -101,7 +101,7 @@ pub(crate) fn check(command: &SeatCommand, sale: Option<&EventSale>) -> Result<(
             check_seats(seats, sale)
         }
         SeatCommand::Ticket { event, action, .. } => check_ticket(*event, action),
-        SeatCommand::Promo { action, .. } => promo::check(action, sale),
+        SeatCommand::Promo { action, .. } => promos::check(action, sale),
         SeatCommand::SetPolicy { policy, price, reason, .. } => check_policy(policy, *price, reason),
         SeatCommand::OutboxAck { acks } => {
             if acks.len() > ACKS_MAX || !acks.is_sorted_by(|left, right| left.0 < right.0) {

@@ -8,11 +8,11 @@ use super::schedule::Agenda;
 use super::{EventSale, OrderView, SeatLedger};
 use crate::command::Delivery;
 use crate::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, TicketId, UserId};
-use crate::orders::{OpenAttempt, OpenRefund};
+use crate::model::orders::{OpenAttempt, OpenRefund};
+use crate::model::tickets::TicketRecord;
 use crate::outbox::Outbox;
 use crate::outcome::HoldInfo;
 use crate::states::AttemptState;
-use crate::tickets::TicketRecord;
 use crate::time::{Now, Timestamp};
 
 impl SeatLedger {

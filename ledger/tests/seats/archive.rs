@@ -3,11 +3,11 @@
 use boxoffice_ledger::command::{ArchiveCommand, ArchiveFile, Audited, MoneyCommand, SeatCommand};
 use boxoffice_ledger::ids::{ArchiveId, Request, RequestId};
 use boxoffice_ledger::machine::Machine;
-use boxoffice_ledger::orders::{Actor, RefundReport};
+use boxoffice_ledger::model::orders::{Actor, RefundReport};
+use boxoffice_ledger::model::tickets::TicketAction;
 use boxoffice_ledger::outcome::{Rejection, Reply, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::{RefundState, SaleState};
-use boxoffice_ledger::tickets::TicketAction;
 use boxoffice_ledger::time::Millis;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;

@@ -2,9 +2,9 @@
 
 use boxoffice_ledger::command::{BlobChunk, BlockAction, Choice, MoneyCommand, SaleAction, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, Request, RequestId, TicketId, UserId};
-use boxoffice_ledger::orders::Actor;
-use boxoffice_ledger::plan::{AreaIndex, SeatIndex, SectionIndex};
-use boxoffice_ledger::tickets::{Claim, Direction, Scan, TicketAction};
+use boxoffice_ledger::model::orders::Actor;
+use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex, SectionIndex};
+use boxoffice_ledger::model::tickets::{Claim, Direction, Scan, TicketAction};
 use boxoffice_ledger::time::{Millis, Timestamp};
 use proptest::prelude::*;
 

@@ -9,12 +9,12 @@
 use boxoffice_ledger::command::{Audited, BlobChunk, MoneyCommand, RefundPolicy, RefundWho, SaleAction, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::{EventId, PlanHash, Request, RequestId, Slot, UserId};
 use boxoffice_ledger::machine::Machine;
+use boxoffice_ledger::model::plan::encode_plan;
+use boxoffice_ledger::model::plan::{Area, Level, LevelIndex, Plan, Point, Row, Seat, SeatKind, Section};
+use boxoffice_ledger::model::tickets::{EntryTerms, TicketAction};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::SeatOutcome;
-use boxoffice_ledger::plan::encode_plan;
-use boxoffice_ledger::plan::{Area, Level, LevelIndex, Plan, Point, Row, Seat, SeatKind, Section};
 use boxoffice_ledger::seats::SeatLedger;
-use boxoffice_ledger::tickets::{EntryTerms, TicketAction};
 use boxoffice_ledger::time::{Millis, Timestamp};
 
 pub const SLOT: Slot = Slot::new(7);

@@ -5,7 +5,7 @@
 
 use boxoffice_ledger::command::MoneyCommand;
 use boxoffice_ledger::ids::{RefundId, Request};
-use boxoffice_ledger::orders::{DisputeState, RefundReport};
+use boxoffice_ledger::model::orders::{DisputeState, RefundReport};
 use boxoffice_ledger::states::RefundState;
 
 use crate::house::{SLOT, event};

@@ -1,6 +1,6 @@
 //! An order converges to the provider's refunds, however late, often or out of order they are reported.
 
-use boxoffice_ledger::orders::Order;
+use boxoffice_ledger::model::orders::Order;
 use proptest::prelude::*;
 
 use crate::house;

@@ -3,8 +3,8 @@
 use boxoffice_ledger::command::{BlockAction, Choice, HoldBounds, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::{Request, RequestId};
 use boxoffice_ledger::machine::Machine;
+use boxoffice_ledger::model::plan::{Plan, Seat, SeatIndex, SeatKind};
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
-use boxoffice_ledger::plan::{Plan, Seat, SeatIndex, SeatKind};
 use boxoffice_ledger::seats::{EventSale, SeatLedger};
 use boxoffice_ledger::states::SeatState;
 use proptest::prelude::*;

@@ -5,8 +5,8 @@
 //!
 //! Commands: `reprice 0 [version=N] [from=N]` (default: the current version and price), `policy 0 fixed [price=N] [reason=because]`.
 
-use boxoffice_ledger::plan::LevelIndex;
-use boxoffice_ledger::pricing::{CurvePoint, Demand, Policy, PriceCause, PriceChange, Tier};
+use boxoffice_ledger::model::plan::LevelIndex;
+use boxoffice_ledger::model::pricing::{CurvePoint, Demand, Policy, PriceCause, PriceChange, Tier};
 use boxoffice_ledger::seats::{EventSale, PriceView};
 use boxoffice_ledger::time::Millis;
 

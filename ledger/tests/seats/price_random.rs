@@ -1,14 +1,14 @@
 //! Random sales at prices that change. Prices stay within their bounds, each change follows from its inputs, and holds keep their quote. A
 //! replay and a restored snapshot lead to the same state.
 
-use boxoffice_ledger::change::Change;
 use boxoffice_ledger::command::{BlockAction, Choice, HoldBounds, MoneyCommand, SaleAction, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::{Request, RequestId};
 use boxoffice_ledger::machine::Machine;
-use boxoffice_ledger::orders::Actor;
+use boxoffice_ledger::model::change::Change;
+use boxoffice_ledger::model::orders::Actor;
+use boxoffice_ledger::model::plan::{AreaIndex, LevelIndex, SeatIndex};
+use boxoffice_ledger::model::pricing::{Demand, Policy, PriceChange, Tier, Trail};
 use boxoffice_ledger::outcome::{Rejection, Reply, SeatOutcome};
-use boxoffice_ledger::plan::{AreaIndex, LevelIndex, SeatIndex};
-use boxoffice_ledger::pricing::{Demand, Policy, PriceChange, Tier, Trail};
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::time::Millis;
 use proptest::prelude::*;

@@ -3,9 +3,9 @@
 //! also with `tickets=N`. `codeset` gives a code such terms instead of its own.
 //! `codeoff|codeon SUMMER`, `aside|putback Fans A1 A2 Floor*5`. `name=long50` is a name of 50 letters.
 
+use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex};
+use boxoffice_ledger::model::promos::{Discount, PromoAction, PromoTerms};
 use boxoffice_ledger::money::Currency;
-use boxoffice_ledger::plan::{AreaIndex, SeatIndex};
-use boxoffice_ledger::promos::{Discount, PromoAction, PromoTerms};
 
 use crate::script::{Words, moment, repeated};
 

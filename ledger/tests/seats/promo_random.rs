@@ -1,14 +1,14 @@
 //! Random sales with promo codes and allocations. Limits and budgets hold after each command, and the shares of a discount add up exactly.
 //! A replay and a restored snapshot lead to the same state.
 
-use boxoffice_ledger::change::Change;
 use boxoffice_ledger::command::{BlockAction, Choice, HoldBounds, MoneyCommand, SaleAction, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::{Request, RequestId, TicketId};
 use boxoffice_ledger::machine::Machine;
-use boxoffice_ledger::orders::Actor;
+use boxoffice_ledger::model::change::Change;
+use boxoffice_ledger::model::orders::Actor;
+use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex};
+use boxoffice_ledger::model::promos::{Discount, PromoAction, PromoTerms};
 use boxoffice_ledger::outcome::SeatOutcome;
-use boxoffice_ledger::plan::{AreaIndex, SeatIndex};
-use boxoffice_ledger::promos::{Discount, PromoAction, PromoTerms};
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::SeatState;
 use boxoffice_ledger::time::Millis;

@@ -12,9 +12,9 @@
 
 use boxoffice_ledger::command::QueueCommand;
 use boxoffice_ledger::ids::{PersonId, Request};
-use boxoffice_ledger::merkle::Hash;
-use boxoffice_ledger::origin::Origin;
-use boxoffice_ledger::queue::{Commitment, Identity, QueueAction, QueueTerms, commitment, drand};
+use boxoffice_ledger::model::merkle::Hash;
+use boxoffice_ledger::model::origin::Origin;
+use boxoffice_ledger::model::queue::{Commitment, Identity, QueueAction, QueueTerms, commitment, drand};
 use boxoffice_ledger::seats::Queue;
 use boxoffice_ledger::time::Millis;
 

@@ -1,17 +1,17 @@
 //! Random sales with a queue. The threshold never falls, and nobody enters before their turn. A replay and a restored snapshot lead to the
 //! same state.
 
-use boxoffice_ledger::change::Change;
 use boxoffice_ledger::command::{BlockAction, Choice, HoldBounds, QueueCommand, SaleAction, SeatCommand};
 use boxoffice_ledger::ids::{PersonId, Request, RequestId};
 use boxoffice_ledger::machine::Machine;
-use boxoffice_ledger::merkle::{Hash, leaf, root};
-use boxoffice_ledger::orders::Actor;
-use boxoffice_ledger::origin::Origin;
+use boxoffice_ledger::model::change::Change;
+use boxoffice_ledger::model::merkle::{Hash, leaf, root};
+use boxoffice_ledger::model::orders::Actor;
+use boxoffice_ledger::model::origin::Origin;
+use boxoffice_ledger::model::plan::SeatIndex;
+use boxoffice_ledger::model::queue::drand::{self, Signature};
+use boxoffice_ledger::model::queue::{Commitment, Identity, Positions, QueueAction, QueueTerms, late_position, seed};
 use boxoffice_ledger::outcome::{Reply, SeatOutcome};
-use boxoffice_ledger::plan::SeatIndex;
-use boxoffice_ledger::queue::drand::{self, Signature};
-use boxoffice_ledger::queue::{Commitment, Identity, Positions, QueueAction, QueueTerms, late_position, seed};
 use boxoffice_ledger::seats::{QueueStep, SeatLedger};
 use boxoffice_ledger::time::{Millis, Timestamp};
 use proptest::prelude::*;

@@ -1,17 +1,17 @@
 //! Random commands. Invariants hold after each one, a replay and a restored snapshot lead to the same state, and no command makes the
 //! ledger panic.
 
-use boxoffice_ledger::change::Change;
 use boxoffice_ledger::command::{BlockAction, Choice, HoldBounds, MoneyCommand, RefundPolicy, SaleAction, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, Request, RequestId, TicketId, UserId};
 use boxoffice_ledger::machine::Machine;
-use boxoffice_ledger::orders::Actor;
-use boxoffice_ledger::orders::{DisputeState, RefundReport};
+use boxoffice_ledger::model::change::Change;
+use boxoffice_ledger::model::orders::Actor;
+use boxoffice_ledger::model::orders::{DisputeState, RefundReport};
+use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex, SectionIndex};
+use boxoffice_ledger::model::tickets::{Claim, Direction, EntryTerms, Reentry, Scan, TicketAction, TicketOutcome, TicketState};
 use boxoffice_ledger::outcome::{Reply, SeatOutcome};
-use boxoffice_ledger::plan::{AreaIndex, SeatIndex, SectionIndex};
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::RefundState;
-use boxoffice_ledger::tickets::{Claim, Direction, EntryTerms, Reentry, Scan, TicketAction, TicketOutcome, TicketState};
 use boxoffice_ledger::time::{Millis, Timestamp};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;

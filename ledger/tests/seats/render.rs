@@ -1,15 +1,15 @@
 //! Shows replies, seats and records as short text.
 
-use boxoffice_ledger::change::{Change, TicketChange};
 use boxoffice_ledger::command::Delivery;
 use boxoffice_ledger::ids::{AttemptId, HoldId, OrderId, RefundId, TicketId, UserId};
-use boxoffice_ledger::orders::{OpenAttempt, OpenRefund, Order, order_of};
+use boxoffice_ledger::model::change::{Change, TicketChange};
+use boxoffice_ledger::model::orders::{OpenAttempt, OpenRefund, Order, order_of};
+use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex};
+use boxoffice_ledger::model::queue::QueueSession;
+use boxoffice_ledger::model::tickets::TicketOutcome;
 use boxoffice_ledger::outcome::{HoldInfo, Rejection, Reply, SeatOutcome};
-use boxoffice_ledger::plan::{AreaIndex, SeatIndex};
-use boxoffice_ledger::queue::QueueSession;
 use boxoffice_ledger::seats::{AllocationView, Counts, DeadCode, EventSale, Gate, OrderView, Promo, Tally, WaitlistView};
 use boxoffice_ledger::states::SeatState;
-use boxoffice_ledger::tickets::TicketOutcome;
 use boxoffice_ledger::time::Timestamp;
 
 use crate::house::START;

@@ -3,11 +3,11 @@
 use boxoffice_ledger::command::{Choice, HoldBounds, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::{HoldId, Request, RequestId};
 use boxoffice_ledger::machine::Machine;
+use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex};
+use boxoffice_ledger::model::tickets::{EntryTerms, Reentry};
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
-use boxoffice_ledger::plan::{AreaIndex, SeatIndex};
 use boxoffice_ledger::requests::Kind;
 use boxoffice_ledger::states::AttemptState;
-use boxoffice_ledger::tickets::{EntryTerms, Reentry};
 use proptest::prelude::*;
 
 use crate::house::{self, SLOT, event};

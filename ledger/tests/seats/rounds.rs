@@ -6,9 +6,9 @@ use std::collections::VecDeque;
 use boxoffice_ledger::command::{BlockAction, Choice, HoldBounds, SaleAction, SeatCommand};
 use boxoffice_ledger::ids::{HoldId, Request, RequestId};
 use boxoffice_ledger::machine::Machine;
-use boxoffice_ledger::orders::Actor;
+use boxoffice_ledger::model::orders::Actor;
+use boxoffice_ledger::model::plan::SeatIndex;
 use boxoffice_ledger::outcome::{Rejection, Reply, SeatOutcome};
-use boxoffice_ledger::plan::SeatIndex;
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::time::{Millis, Now, Timestamp};
 

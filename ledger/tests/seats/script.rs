@@ -20,17 +20,17 @@
 //! `promos`, `allocations`, `price 0`, `history 0`, `due`, `order o1`, `outbox 1`, `changes`, `attempts`, `refunds o1`, `asking`,
 //! `progress`, `deadline`, `from`, `packed`, `waiting`, `position p1 number=0`, `session user=1`, `waitlist user=1`.
 
-use boxoffice_ledger::change::Change;
 use boxoffice_ledger::command::{BlockAction, Choice, HoldBounds, SaleAction, SeatCommand};
 use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, Request, RequestId, Slot, TicketId, UserId};
 use boxoffice_ledger::machine::Machine;
-use boxoffice_ledger::orders::Actor;
-use boxoffice_ledger::origin::Origin;
+use boxoffice_ledger::model::change::Change;
+use boxoffice_ledger::model::orders::Actor;
+use boxoffice_ledger::model::origin::Origin;
+use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex, SectionIndex};
+use boxoffice_ledger::model::promos::PromoAction;
+use boxoffice_ledger::model::tickets::{Claim, Direction, Scan, TicketAction};
 use boxoffice_ledger::outcome::SeatOutcome;
-use boxoffice_ledger::plan::{AreaIndex, SeatIndex, SectionIndex};
-use boxoffice_ledger::promos::PromoAction;
 use boxoffice_ledger::seats::{EventSale, SeatLedger};
-use boxoffice_ledger::tickets::{Claim, Direction, Scan, TicketAction};
 use boxoffice_ledger::time::{Millis, Timestamp};
 
 use crate::house::{SLOT, START, audited, event};

@@ -8,10 +8,10 @@
 use boxoffice_ledger::audit;
 use boxoffice_ledger::command::{MoneyCommand, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::Request;
-use boxoffice_ledger::orders::{InPerson, Movement, Takings};
+use boxoffice_ledger::model::orders::{InPerson, Movement, Takings};
+use boxoffice_ledger::model::ticket_types::{TYPES_MAX, TypeNumber};
+use boxoffice_ledger::model::tickets::TicketAction;
 use boxoffice_ledger::seats::{EventSale, SeatLedger};
-use boxoffice_ledger::ticket_types::{TYPES_MAX, TypeNumber};
-use boxoffice_ledger::tickets::TicketAction;
 
 use crate::house::event;
 use crate::script::{Words, area, bounds, hold_id, moment, order_id, raw_order, repeated, ticket_id, user_id};

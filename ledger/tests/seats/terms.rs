@@ -7,8 +7,8 @@
 //! `type=Child:50%` or `type=Flat:1500` adds or replaces a ticket type. It may go on with `:max2`, `:accompanied` and `:off`.
 
 use boxoffice_ledger::command::{RefundWho, SaleTerms};
-use boxoffice_ledger::ticket_types::{TicketType, TypePrice};
-use boxoffice_ledger::tickets::Reentry;
+use boxoffice_ledger::model::ticket_types::{TicketType, TypePrice};
+use boxoffice_ledger::model::tickets::Reentry;
 use boxoffice_ledger::time::Millis;
 
 use crate::house::START;

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use boxoffice_ledger::change::Change;
 use boxoffice_ledger::command::{Choice, HoldBounds, QueueCommand, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::{AttemptId, HoldId, OrderId, Request, RequestId, TicketId, UserId};
 use boxoffice_ledger::machine::Machine;
-use boxoffice_ledger::orders::Actor;
+use boxoffice_ledger::model::change::Change;
+use boxoffice_ledger::model::orders::Actor;
+use boxoffice_ledger::model::plan::SeatIndex;
 use boxoffice_ledger::outcome::SeatOutcome;
-use boxoffice_ledger::plan::SeatIndex;
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::HoldState;
 use boxoffice_ledger::time::{Millis, Timestamp};

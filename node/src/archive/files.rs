@@ -5,12 +5,12 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use boxoffice_ledger::ids::{ArchiveId, Slot};
-use boxoffice_raft::blobs::Piece;
 use boxoffice_raft::disk::{Disk, RealDisk};
+use boxoffice_raft::peers::blobs::Piece;
 use bytes::Bytes;
 use parking_lot::Mutex;
 
-use crate::disk_space::LEFT_FREE;
+use crate::process::disk_space::LEFT_FREE;
 
 /// The largest file, in bytes: more than ten million orders.
 pub const FILE_BYTES_MAX: usize = 1 << 30;

@@ -12,15 +12,15 @@ use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use anyhow::{Context, ensure};
 use bincode::Options;
 use boxoffice_ledger::ids::{ArchiveId, OrderId};
+use boxoffice_ledger::model::orders::Order;
+use boxoffice_ledger::model::tickets::TicketState;
 use boxoffice_ledger::money::Currency;
-use boxoffice_ledger::orders::Order;
 use boxoffice_ledger::seats::EventSale;
-use boxoffice_ledger::tickets::TicketState;
 use boxoffice_ledger::time::Timestamp;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 
-use crate::disk_space::{LEFT_FREE, has_free};
+use crate::process::disk_space::{LEFT_FREE, has_free};
 
 /// The memory that sled may use for its pages. Its default is 1 GiB.
 const MEMORY_BYTES: u64 = 32 << 20;

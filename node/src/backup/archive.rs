@@ -62,7 +62,7 @@ impl StoredFiles {
         };
         let (new, mut missing) = (files.filter(|listed| !stored.contains(&listed.id)).collect::<Vec<_>>(), Vec::new());
         for listed in new {
-            if boxoffice_raft::planted::has("backup-newest-file-only") && !listed.is_needed {
+            if boxoffice_raft::testing::planted::has("backup-newest-file-only") && !listed.is_needed {
                 continue;
             }
             match get(listed).await {

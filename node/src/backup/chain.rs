@@ -10,9 +10,9 @@ use async_trait::async_trait;
 use boxoffice_cluster_config::groups::GroupCounts;
 use boxoffice_cluster_config::ids::{ClusterId, ClusterName, GroupId};
 use boxoffice_ledger::ids::BackupId;
-use boxoffice_raft::history::{Base, History};
 use boxoffice_raft::log::Entry;
-use boxoffice_raft::stamp::{Stamp, is_ahead};
+use boxoffice_raft::storage::history::{Base, History};
+use boxoffice_raft::time::stamp::{Stamp, is_ahead};
 use prost::Message;
 
 use super::format::{BaseNote, End, Entries, Head, Logged, Manifest, Part, Round, VERSION, name, time_of};

@@ -1,6 +1,6 @@
 //! The content of backup objects, as protobuf.
 
-use boxoffice_raft::stamp::{Stamp, is_ahead};
+use boxoffice_raft::time::stamp::{Stamp, is_ahead};
 use prost::Message;
 
 /// The only format that is written and read. It includes the encodings of the ledger.

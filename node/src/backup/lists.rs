@@ -6,13 +6,13 @@ use std::path::Path;
 
 use anyhow::{Context, ensure};
 use boxoffice_ledger::ids::{BackupId, EventId, PersonId};
-use boxoffice_ledger::merkle::{TILE, Tree};
-use boxoffice_ledger::queue::{pack, unpack};
+use boxoffice_ledger::model::merkle::{TILE, Tree};
+use boxoffice_ledger::model::queue::{pack, unpack};
 
 use super::format::name;
 use super::seal::{ObjectReader, ObjectWriter};
 use super::target::{Target, Throttle};
-use crate::join_list::{ID_BYTES, JoinLists, is_tile};
+use crate::queue::join_list::{ID_BYTES, JoinLists, is_tile};
 
 /// A queue in the replayed state of a backup.
 pub struct Queue<'a> {

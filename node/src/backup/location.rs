@@ -13,7 +13,7 @@ use object_store::prefix::PrefixStore;
 use super::disk;
 use super::seal::Key;
 use super::target::Target;
-use crate::secret;
+use crate::process::secret;
 
 /// The backups of any number of clusters.
 pub struct Location {

@@ -15,7 +15,7 @@
 //! ```
 //! A backup does not interrupt the cluster: snapshots are existing files, and the log is read while it is written.
 
-use boxoffice_ledger::backups::BackupStatus;
+use boxoffice_ledger::model::backup::BackupStatus;
 use boxoffice_raft::group::Group;
 
 pub mod archive;

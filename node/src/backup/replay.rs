@@ -11,22 +11,22 @@ use boxoffice_cluster_config::groups::{CATALOG, GroupKind};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::catalog::CatalogLedger;
-use boxoffice_ledger::change::Change;
 use boxoffice_ledger::codec::CodecError;
 use boxoffice_ledger::ids::{EventId, MediaHash, PersonId};
 use boxoffice_ledger::machine::Machine;
-use boxoffice_ledger::merkle::Tree;
+use boxoffice_ledger::model::change::Change;
+use boxoffice_ledger::model::merkle::Tree;
 use boxoffice_ledger::seats::{ListedFile, SeatLedger};
 use boxoffice_ledger::time::Timestamp;
-use boxoffice_raft::history::batch_of;
 use boxoffice_raft::state_machine::{Frozen, Stamp};
+use boxoffice_raft::storage::history::batch_of;
 
 use super::format::{BaseNote, Logged, Round, name};
 use super::lists::Queue;
 use super::reading::{Stored, StoredRound, read_round};
 use super::seal::ObjectReader;
 use super::target::Target;
-use crate::join_list::is_kept;
+use crate::queue::join_list::is_kept;
 use crate::replica::now_of;
 
 /// A group's ledger during the replay.

@@ -9,24 +9,24 @@ use anyhow::{Context, bail, ensure};
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::groups::Shard;
 use boxoffice_cluster_config::ids::{ClusterId, NodeId};
-use boxoffice_ledger::backups::{BackupCommand, Recovery};
 use boxoffice_ledger::command::CatalogCommand;
 use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::members::{Founder, MemberCommand, MemberState, Members};
+use boxoffice_ledger::model::backup::{BackupCommand, Recovery};
+use boxoffice_ledger::model::members::{Founder, MemberCommand, MemberState, Members};
 use boxoffice_ledger::seats::ListedFile;
 use boxoffice_ledger::time::Timestamp;
-use boxoffice_raft::address_book::AddressBook;
-use boxoffice_raft::bootstrap::prepare;
 use boxoffice_raft::disk::{Disk, RealDisk};
-use boxoffice_raft::history::{NewIncarnation, Seed, seed};
+use boxoffice_raft::peers::address_book::AddressBook;
+use boxoffice_raft::peers::bootstrap::prepare;
+use boxoffice_raft::storage::history::{NewIncarnation, Seed, seed};
 
 use super::reading::Stored;
 use super::replay::Replayed;
 use super::target::Target;
 use super::{archive, lists, media};
 use crate::archive::files::Files;
-use crate::join_list::JoinLists;
 use crate::new_id;
+use crate::queue::join_list::JoinLists;
 
 /// This file marks a data directory that a restore has not completed. No node starts from it.
 pub const INCOMPLETE: &str = "restore-incomplete";
@@ -242,7 +242,7 @@ fn resolve(path: &Path) -> PathBuf {
 }
 
 fn check_empty(dir: &Path) -> anyhow::Result<()> {
-    let is_empty = crate::files::is_empty_dir(dir).with_context(|| format!("cannot read {}", dir.display()))?;
+    let is_empty = crate::process::files::is_empty_dir(dir).with_context(|| format!("cannot read {}", dir.display()))?;
     ensure!(is_empty, "{} is not empty: stop its node, and move its files away or restore into another directory", dir.display());
     Ok(())
 }

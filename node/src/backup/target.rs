@@ -16,8 +16,8 @@ use tokio::sync::{mpsc, oneshot};
 
 use super::disk;
 use super::seal::{Key, ObjectWriter, Sealed};
-use crate::disk_space::{LEFT_FREE, has_free};
 use crate::new_id;
+use crate::process::disk_space::{LEFT_FREE, has_free};
 
 /// Pieces of an object that wait to be uploaded; size of an upload's parts; concurrent parts.
 const PIECES_WAITING: usize = 8;

@@ -2,8 +2,8 @@
 
 use boxoffice_api::backend::EventView;
 use boxoffice_ledger::command::{Incident, IncidentKind};
+use boxoffice_ledger::model::orders::DisputeState;
 use boxoffice_ledger::money::Money;
-use boxoffice_ledger::orders::DisputeState;
 
 use super::Email;
 use super::notices::facts;

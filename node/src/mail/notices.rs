@@ -1,14 +1,14 @@
 //! E-mails about orders, refunds, tickets and events, with the event, its date, the seats and the amount.
 
 use boxoffice_api::backend::{EventView, SaleStage, TicketView};
-use boxoffice_api::palette::{self, Colors};
+use boxoffice_api::pages::palette::{self, Colors};
 use boxoffice_ledger::accounts::{AccountLedger, News, Notice};
 use boxoffice_ledger::command::{EventStatus, OrderRecord};
 use boxoffice_ledger::ids::OrderId;
+use boxoffice_ledger::model::plan::Plan;
+use boxoffice_ledger::model::tickets::TicketRecord;
 use boxoffice_ledger::money::Money;
 use boxoffice_ledger::outcome::HoldInfo;
-use boxoffice_ledger::plan::Plan;
-use boxoffice_ledger::tickets::TicketRecord;
 use boxoffice_ledger::time::Timestamp;
 
 use super::{Email, MailedTicket};

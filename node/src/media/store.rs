@@ -7,12 +7,12 @@ use std::sync::Arc;
 use anyhow::Context;
 use boxoffice_cluster_config::media::Media;
 use boxoffice_ledger::ids::MediaHash;
-use boxoffice_raft::blobs::Piece;
+use boxoffice_raft::peers::blobs::Piece;
 use bytes::Bytes;
 use object_store::local::LocalFileSystem;
 use object_store::{Error, ObjectStore, ObjectStoreExt};
 
-use crate::disk_space::{LEFT_FREE, has_free};
+use crate::process::disk_space::{LEFT_FREE, has_free};
 
 /// An image file: the stored image, or a smaller version of it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

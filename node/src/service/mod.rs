@@ -1,57 +1,20 @@
 //! Implements the API: it chooses the group, the consistency and the steps of each call. One file per capability; this one has what they
 //! share.
 
-mod accounts;
-mod archive_admin;
-mod archive_reads;
-mod archiving;
-mod backups;
+pub mod accounts;
+mod archive;
+mod backup;
 mod booking;
-mod box_office;
 mod catalog;
 mod changes;
-mod cluster_status;
-mod delivery_measures;
-mod erasure;
-mod event_input;
-mod events;
-mod gates;
-mod guests;
-pub mod identity;
-mod import;
-mod inspection;
-mod levels;
-mod links;
-mod measures;
+mod cluster;
+pub mod mail;
 mod media;
-mod nodes;
-mod notices;
-mod orders;
-mod payable;
-mod paying;
-mod payment_check;
-mod payment_events;
-mod payment_measures;
-mod personal_data;
-mod prices;
-mod promos;
+mod payments;
 mod queue;
-mod readiness;
-mod reads;
-mod reconcile;
-mod records;
-mod recovery;
-mod refunding;
-mod sales;
-mod search;
-mod seat_map_history;
 mod shards;
-mod status;
-mod team;
 mod tickets;
-mod transfers;
-mod waitlist;
-mod webhooks;
+pub mod workers;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -67,45 +30,45 @@ use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::Audited;
 use boxoffice_ledger::ids::{EventId, Slot, UserId};
 use boxoffice_ledger::machine::Machine;
-use boxoffice_ledger::members::Founder;
+use boxoffice_ledger::model::members::Founder;
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::time::{Millis, Steady, Timestamp};
 use boxoffice_raft::error::{ProposeError, ReadError};
 use boxoffice_raft::group::Group;
 
+use crate::accounts::credentials::Credentials;
+use crate::accounts::passwords::Passwords;
 use crate::archive::Archive;
-use crate::beacon::Beacon;
-use crate::certificates::Certificates;
-use crate::credentials::Credentials;
-use crate::event_lists::Popular;
+use crate::booking::overload::HoldLimiter;
+use crate::catalog::event_lists::Popular;
+use crate::catalog::search_index::SearchIndex;
+use crate::changes::webhooks::{Secrets, WebhookSender};
+use crate::cluster::certificates::Certificates;
 use crate::feed::Feed;
-use crate::join_list::SharedFiles;
 use crate::mail::{MailStats, Mailer};
 use crate::media::Library;
-use crate::overload::HoldLimiter;
-use crate::passwords::Passwords;
-use crate::payment::PaymentProvider;
-use crate::payment::health::EventStats;
-use crate::payment::pacer::Pacer;
+use crate::payments::PaymentProvider;
+use crate::payments::health::EventStats;
+use crate::payments::pacer::Pacer;
+use crate::queue::beacon::Beacon;
+use crate::queue::join_list::SharedFiles;
 use crate::replica::Replica;
-use crate::search_index::SearchIndex;
 use crate::tickets::keys::Keyring;
-use crate::webhooks::{Secrets, WebhookSender};
-pub use archiving::Archiving;
-pub use backups::BackupJobs;
-pub use booking::SOLD_OUT_HOLDS_MAX;
-pub use catalog::chunks;
-pub use erasure::closes_at;
-pub use import::{Names, is_imported};
-pub use links::LinkRequest;
-pub use payable::CARDS_MAX;
-pub use payment_events::{EDGE_OWNS_MS, Later};
-pub use queue::{Join, Joins};
-pub use reconcile::{StepOutcome, clip};
-pub use records::SCANS_MAX;
+pub use accounts::erasure::closes_at;
+pub use archive::archiving::Archiving;
+pub use backup::jobs::BackupJobs;
+pub use booking::hold::SOLD_OUT_HOLDS_MAX;
+pub use catalog::import::{Names, is_imported};
+pub use catalog::venues::chunks;
+pub use changes::webhooks::scope_of;
+pub use mail::links::LinkRequest;
+pub use payments::payable::CARDS_MAX;
+pub use payments::provider_reports::{EDGE_OWNS_MS, Later};
+pub use payments::reconcile::{StepOutcome, clip};
+pub use payments::records::SCANS_MAX;
+pub use queue::requests::{Join, Joins};
 pub use shards::{GroupMembers, Sharding, blocking_messages, linearizable, with_half_the_time};
-pub use webhooks::scope_of;
 
 /// How long a read waits for a revision that this node has not applied yet.
 const MIN_REVISION_WAIT: Duration = Duration::from_millis(500);
@@ -166,7 +129,7 @@ pub struct Service {
     /// Hashes passwords on a limited number of threads.
     pub passwords: Arc<Passwords>,
     /// Serialises the password attempts of unknown devices, per account.
-    pub turns: identity::AddressLocks,
+    pub turns: accounts::identity::AddressLocks,
     /// Refresh tokens, API keys and links.
     pub credentials: Credentials,
     /// How long guests are kept after their last event.

@@ -1,7 +1,7 @@
 //! The part of a seating plan around a ticket's place: the nearest seats, scaled to a square.
 
-use boxoffice_ledger::plan::{Plan, Point, SeatIndex};
-use boxoffice_ledger::tickets::TicketRecord;
+use boxoffice_ledger::model::plan::{Plan, Point, SeatIndex};
+use boxoffice_ledger::model::tickets::TicketRecord;
 
 /// Maximum number of seats in the excerpt.
 const SEATS_MAX: usize = 220;

@@ -18,9 +18,9 @@ pub mod svg;
 mod text;
 
 use boxoffice_ledger::command::{Event, Venue};
+use boxoffice_ledger::model::plan::Plan;
+use boxoffice_ledger::model::tickets::TicketRecord;
 use boxoffice_ledger::money::Money;
-use boxoffice_ledger::plan::Plan;
-use boxoffice_ledger::tickets::TicketRecord;
 
 /// What stands in for the start of an event that is postponed without a date.
 pub const NO_DATE: &str = "Postponed, new date to be announced";

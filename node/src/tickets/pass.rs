@@ -10,7 +10,7 @@
 //! from a seat.
 
 use boxoffice_ledger::ids::{EventId, TicketId};
-use boxoffice_ledger::tickets::TicketRecord;
+use boxoffice_ledger::model::tickets::TicketRecord;
 use boxoffice_ledger::time::Timestamp;
 
 /// Length of the signed part, in bytes.

@@ -2,8 +2,8 @@
 //! sharp at any size.
 
 use boxoffice_ledger::command::{Event, Venue};
+use boxoffice_ledger::model::tickets::TicketRecord;
 use boxoffice_ledger::money::Money;
-use boxoffice_ledger::tickets::TicketRecord;
 use pdf_writer::{Content, Finish, Name, Pdf, Rect, Ref, Str, TextStr};
 
 use super::map::{Excerpt, around};

@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 use boxoffice_cluster_config::file::TicketKeys;
 use boxoffice_ledger::command::{Event, EventStatus, SaleTerms, Venue};
 use boxoffice_ledger::ids::{EventId, OrderId, PlanHash, Slot, TicketId, UserId, VenueId};
+use boxoffice_ledger::model::plan::{Area, AreaIndex, Level, LevelIndex, Plan, Point, Row, Seat, SeatIndex, SeatKind, Section};
+use boxoffice_ledger::model::ticket_types::{TicketType, TypeNumber, TypePrice};
+use boxoffice_ledger::model::tickets::{EntryTerms, TicketRecord};
 use boxoffice_ledger::money::{Currency, Money};
-use boxoffice_ledger::plan::{Area, AreaIndex, Level, LevelIndex, Plan, Point, Row, Seat, SeatIndex, SeatKind, Section};
-use boxoffice_ledger::ticket_types::{TicketType, TypeNumber, TypePrice};
-use boxoffice_ledger::tickets::{EntryTerms, TicketRecord};
 use boxoffice_ledger::time::{Millis, Timestamp};
 
 use super::keys::{Keyring, from_keyboard_input};

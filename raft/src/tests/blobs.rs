@@ -10,7 +10,7 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 
 use super::cluster::{Cluster, SOON, quick};
-use crate::blobs::{BlobHash, BlobPeers, Blobs, NoResponse, PIECE_BYTES_MAX, Piece};
+use crate::peers::blobs::{BlobHash, BlobPeers, Blobs, NoResponse, PIECE_BYTES_MAX, Piece};
 
 const HASH: BlobHash = [7; 32];
 

@@ -6,8 +6,8 @@ use boxoffice_cluster_config::ids::NodeId;
 use tokio::time::Instant;
 
 use super::cluster::{Cluster, bootstrap, eventually, quick, sum};
-use crate::bootstrap::BootstrapError::{Refused, Unavailable};
 use crate::disk::SimDisk;
+use crate::peers::bootstrap::BootstrapError::{Refused, Unavailable};
 
 fn wipe(cluster: &mut Cluster, node: u64) {
     cluster.kill(node);

@@ -15,14 +15,14 @@ use tokio::task::JoinSet;
 use tokio::time::Instant;
 
 use super::counter::{Counter, State};
-use crate::address_book::AddressBook;
-use crate::bootstrap::{BootstrapError, prepare};
 use crate::disk::{Disk, SimDisk};
 use crate::env::{Env, Lane, PeerError, PeerReply, PeerRequest, PeerService, Peers};
 use crate::error::{ProposeError, StartError};
 use crate::group::{Committed, Group};
 use crate::node::RaftNode;
 use crate::options::{Listen, RaftOptions, Tuning};
+use crate::peers::address_book::AddressBook;
+use crate::peers::bootstrap::{BootstrapError, prepare};
 use crate::proto;
 use crate::state_machine::Machines;
 

@@ -4,9 +4,9 @@ use std::path::Path;
 use std::sync::Arc;
 
 use super::cluster::{Cluster, DATA_DIR, cluster_name, eventually, quick};
-use crate::data_dir::{DataDir, DataDirError, ReplayedEntry, Until};
 use crate::entries::Content;
 use crate::options::Tuning;
+use crate::storage::data_dir::{DataDir, DataDirError, ReplayedEntry, Until};
 
 fn open(cluster: &Cluster, node: u64) -> Result<DataDir, DataDirError> {
     DataDir::open_on(Arc::new(cluster.disks[&node].clone()), Path::new(DATA_DIR))

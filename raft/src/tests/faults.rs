@@ -7,7 +7,7 @@ use tokio::time::Instant;
 
 use super::cluster::{Cluster, SOON, Writers, eventually, quick, sum};
 use crate::error::{ProposeError, ReadError};
-use crate::status::Role;
+use crate::group::status::Role;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_killed_leader_costs_no_acknowledged_command() {

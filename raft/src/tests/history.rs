@@ -12,13 +12,13 @@ use tokio::time::Instant;
 
 use super::cluster::{Cluster, DATA_DIR, add_once, book, bootstrap, cluster_name, eventually, quick, sum};
 use super::counter::{Counter, State};
-use crate::bootstrap::prepare;
 use crate::disk::{Disk, SimDisk};
 use crate::env::Env;
-use crate::history::{NewIncarnation, Seed, StoppedNode, batch_of, first_index, seed, seed_on};
 use crate::node::RaftNode;
 use crate::options::{Listen, RaftOptions, Tuning};
+use crate::peers::bootstrap::prepare;
 use crate::state_machine::{Frozen, Machines, Stamp, StateMachine};
+use crate::storage::history::{NewIncarnation, Seed, StoppedNode, batch_of, first_index, seed, seed_on};
 
 const GROUP: GroupId = GroupId(1);
 

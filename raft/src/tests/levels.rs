@@ -5,8 +5,8 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 use super::cluster::{Cluster, book, eventually, quick};
-use crate::address_book::AddressBook;
 use crate::error::StartError;
+use crate::peers::address_book::AddressBook;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_build_that_is_too_old_takes_no_part() {

@@ -8,7 +8,7 @@ use openraft::impls::EmptyNode;
 use tokio::time::Instant;
 
 use super::cluster::{Cluster, SOON, Writers, eventually, quick};
-use crate::membership::{MembershipError, MembershipStep, TargetMembers};
+use crate::group::membership::{MembershipError, MembershipStep, TargetMembers};
 use crate::options::Tuning;
 use crate::types::Membership;
 

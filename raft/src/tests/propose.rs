@@ -10,9 +10,9 @@ use tracing::Span;
 
 use super::cluster::{Cluster, SOON, eventually, quick, sum, undisturbed};
 use crate::error::ProposeError;
+use crate::group::queue::Proposal;
 use crate::options::Tuning;
 use crate::proto::request;
-use crate::queue::Proposal;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_command_is_executed_through_any_node() {

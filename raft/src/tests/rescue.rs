@@ -10,12 +10,12 @@ use tempfile::TempDir;
 
 use super::cluster::cluster_name;
 use crate::disk::RealDisk;
+use crate::disk::files::log_dir;
 use crate::env::Env;
-use crate::files::log_dir;
-use crate::history::History;
-use crate::identity::{Founding, Identity};
 use crate::log::{Entry, EntryId, Log, LogOptions};
-use crate::rescue::{Rescue, RescueError};
+use crate::storage::history::History;
+use crate::storage::identity::{Founding, Identity};
+use crate::storage::rescue::{Rescue, RescueError};
 
 const GROUP: GroupId = GroupId(1);
 

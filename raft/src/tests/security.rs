@@ -18,10 +18,10 @@ use tokio::runtime::Handle;
 use tokio::time::timeout;
 
 use super::cluster::{SOON, cluster_name, eventually};
-use crate::address_book::AddressBook;
 use crate::env::{Lane, PeerError, PeerReply, PeerRequest, PeerService, Peers};
+use crate::peers::address_book::AddressBook;
+use crate::peers::refusals::Refusals;
 use crate::proto::{self, reply, request};
-use crate::refusals::Refusals;
 use crate::transport::{GrpcPeers, PeerAcceptor, Security, serve};
 
 /// A CA and the certificates of some nodes.

@@ -8,8 +8,8 @@ use bytes::Bytes;
 use tokio::time::Instant;
 
 use super::cluster::{Cluster, SOON, eventually, quick, undisturbed};
-use crate::balance::group_to_hand_over;
 use crate::error::{ProposeError, ReadError};
+use crate::node::balance::group_to_hand_over;
 
 /// The leader that a node reports for a group.
 fn reported(cluster: &Cluster, node: u64, group: u32) -> Option<NodeId> {

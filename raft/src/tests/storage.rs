@@ -11,12 +11,12 @@ use tokio::sync::{Notify, Semaphore};
 
 use super::cluster::SOON;
 use super::counter::Counter;
-use crate::adapter::{Adapter, GroupContext};
 use crate::disk::{Disk, SimDisk, is_full};
 use crate::env::SystemClock;
+use crate::group::adapter::{Adapter, GroupContext};
+use crate::group::log_store::LogStore;
+use crate::group::progress::{Progress, SnapshotEvery};
 use crate::log::{Entry, EntryId, FREE_BYTES_MIN, Log, LogOptions, Vote};
-use crate::log_store::LogStore;
-use crate::progress::{Progress, SnapshotEvery};
 use crate::proto::{LogId, SnapshotHead, SnapshotOffer};
 use crate::runtime::Aligned;
 use crate::snapshot::store::Store;

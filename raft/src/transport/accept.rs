@@ -19,7 +19,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tonic::transport::server::Connected;
 
 use super::connect::Expected;
-use crate::refusals::Refusals;
+use crate::peers::refusals::Refusals;
 
 /// Maximum number of handshakes at the same time. Further ones wait.
 const HANDSHAKES_MAX: usize = 256;

@@ -16,8 +16,8 @@ use tonic::transport::Endpoint;
 use super::accept::PeerAcceptor;
 use super::connect::PeerConnector;
 use super::{CALLS_MAX, MESSAGE_BYTES_MAX, WINDOW_BYTES};
-use crate::address_book::AddressBook;
 use crate::env::{Lane, PeerError, PeerReply, PeerRequest, Peers};
+use crate::peers::address_book::AddressBook;
 use crate::proto::{self, peer_client::PeerClient as Stub};
 
 const CONNECT_MAX: Duration = Duration::from_secs(1);

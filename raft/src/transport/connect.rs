@@ -12,7 +12,7 @@ use tokio::net::TcpStream;
 use tonic::codegen::Service;
 use tonic::transport::Uri;
 
-use crate::refusals::Refusals;
+use crate::peers::refusals::Refusals;
 
 /// Connects to one peer.
 #[derive(Clone)]

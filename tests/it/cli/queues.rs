@@ -8,8 +8,8 @@ use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
 
 use super::run::Caller;
-use crate::gate::at_second;
 use crate::shared::cluster;
+use crate::tickets::scan::at_second;
 
 #[tokio::test]
 async fn staff_run_a_queue_from_the_command_line() {

@@ -138,7 +138,7 @@ impl Script<'_, '_> {
         self.call(&ada, "createKey", &[], key).await;
         let keys = self.call(&ada, "listKeys", &[], Value::Null).await;
         let now = keys["data"][0]["created_at"].as_str().expect("a moment");
-        let soon = crate::gate::at_second(crate::gate::SOON);
+        let soon = crate::tickets::scan::at_second(crate::tickets::scan::SOON);
         let event = id(&self.event(venue, Terms { more: json!({"starts_at": soon}), ..Terms::free(SEATS) }).await);
         let order = self.order(&ada, &event).await;
         let ticket = order["tickets"][0].as_str().expect("a ticket");

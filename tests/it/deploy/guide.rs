@@ -16,7 +16,7 @@ use serde_json::json;
 
 use super::balancer::{self, Balancer};
 use super::{Daemon, is_ok, output, replace, shell};
-use crate::dev_command::shell_blocks;
+use crate::cli::dev::shell_blocks;
 
 /// The guide's commands that run `boxoffice`, each on one line. Those for a node run here too.
 fn commands() -> Vec<String> {

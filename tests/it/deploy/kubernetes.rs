@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use super::container::{Container, Engine, Spec, yaml};
 use super::{is_ok, output, shell};
-use crate::dev_command::shell_blocks;
+use crate::cli::dev::shell_blocks;
 
 /// Runs `kubectl exec POD -- COMMAND`. The test performs the other verbs itself.
 const KUBECTL: &str = r#"kubectl() { [ "$1" = exec ] || return 0; pod=$2; shift 3; sh "$PWD/$pod.sh" "$@"; }"#;

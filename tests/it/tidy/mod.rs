@@ -2,6 +2,7 @@
 
 mod crates;
 mod documents;
+mod generated;
 mod layers;
 mod names;
 mod sizes;

@@ -1,10 +1,11 @@
-//! Limits the size of files, functions, lines and scripts. `ratchet.txt` lists the exceptions; an entry may shrink, but never grow.
+//! Limits the size of folders, files, functions, lines and scripts. `ratchet.txt` lists the exceptions, which may only shrink.
 
 use std::collections::BTreeMap;
 use std::fs;
 
-use super::source::{none, read, root, rust_files};
+use super::source::{files, none, read, root, rust_files};
 
+const FOLDER_FILES_MAX: usize = 30;
 const FILE_LINES_MAX: usize = 500;
 const FUNCTION_LINES_MAX: usize = 70;
 const LINE_CHARS_MAX: usize = 140;
@@ -72,6 +73,16 @@ fn files_and_functions_are_small() {
     }
     complaints.extend(listed.keys().map(|name| format!("{name}: fits the limits now: take it off ratchet.txt")));
     none(&complaints);
+}
+
+#[test]
+fn folders_are_small() {
+    let mut counts = BTreeMap::<String, usize>::new();
+    for (path, _) in files("", &["rs", "js", "mjs", "ts", "css", "html"]) {
+        *counts.entry(path.rsplit_once('/').unwrap_or_default().0.to_owned()).or_default() += 1;
+    }
+    let large = counts.iter().filter(|(_, count)| **count > FOLDER_FILES_MAX);
+    none(&large.map(|(folder, count)| format!("{folder}: {count} source files: sort them into areas")).collect::<Vec<_>>());
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Uploaded files: seating plans of pretix and seats.io, listings of events, the fixtures of a tournament.
 
 use boxoffice_import::{self, Fix, ImportError, demo, listings as list, worldcup};
-use boxoffice_ledger::plan::{decode_plan, encode_plan};
+use boxoffice_ledger::model::plan::{decode_plan, encode_plan};
 
 /// A seating plan, with and without corrections.
 pub fn plan_import(bytes: &[u8]) -> bool {

@@ -4,9 +4,9 @@ use std::sync::OnceLock;
 
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::catalog::CatalogLedger;
-use boxoffice_ledger::journal::{decode_row, encode_row};
 use boxoffice_ledger::machine::Machine;
-use boxoffice_ledger::plan::{decode_plan, encode_plan};
+use boxoffice_ledger::model::journal::{decode_row, encode_row};
+use boxoffice_ledger::model::plan::{decode_plan, encode_plan};
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::time::Timestamp;
 

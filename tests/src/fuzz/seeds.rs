@@ -12,7 +12,10 @@ use crate::binary;
 pub fn real() -> anyhow::Result<BTreeMap<&'static str, Vec<Vec<u8>>>> {
     let mut all: BTreeMap<&'static str, Vec<Vec<u8>>> = BTreeMap::new();
     let mut add = |name: &'static str, bytes: Vec<u8>| all.entry(name).or_default().push(bytes);
-    for (name, bytes) in boxoffice_raft::fuzz::seeds().into_iter().chain(boxoffice_api::fuzz::seeds()).chain(boxoffice_node::fuzz::seeds()?)
+    for (name, bytes) in boxoffice_raft::testing::fuzz::seeds()
+        .into_iter()
+        .chain(boxoffice_api::fuzz::seeds())
+        .chain(boxoffice_node::testing::fuzz::seeds()?)
     {
         add(name, bytes);
     }

@@ -14,16 +14,16 @@ use boxoffice_api::backend::{
 use boxoffice_cluster_config::request_tag::RequestTag;
 use boxoffice_ledger::command::{Choice, Role};
 use boxoffice_ledger::ids::{EventId, HoldId, OrderId, Request, RequestId, Slot, UserId};
+use boxoffice_ledger::model::plan::SeatIndex;
 use boxoffice_ledger::outcome::Rejection;
-use boxoffice_ledger::plan::SeatIndex;
 use tokio::time::sleep;
 
 use super::clock::BEGIN_US;
-use super::guest;
 use super::history::{Done, History, Intent, Op, Refund};
 use super::options::Layout;
 use super::queue::{People, Queue};
 use super::rng::Rng;
+use super::scenario::guest;
 use super::stage::coordinator;
 use super::world::World;
 

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use boxoffice_api::backend::SaleRound;
 use boxoffice_ledger::ids::{EventId, HoldId, OrderId, RefundId, Request, RequestId, Slot, UserId};
-use boxoffice_ledger::orders::Confirmation;
+use boxoffice_ledger::model::orders::Confirmation;
+use boxoffice_ledger::model::plan::SeatIndex;
 use boxoffice_ledger::outcome::HoldInfo;
-use boxoffice_ledger::plan::SeatIndex;
 use parking_lot::Mutex;
 
 use super::trace::Trace;

@@ -9,11 +9,11 @@ use boxoffice_cluster_config::groups::Shard;
 use boxoffice_cluster_config::ids::{ClusterId, ClusterName, GroupId, NodeId};
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::level::Level;
-use boxoffice_ledger::members::INVITATION_MAX;
-use boxoffice_node::sim::Node;
-use boxoffice_raft::address_book::AddressBook;
-use boxoffice_raft::bootstrap;
+use boxoffice_ledger::model::members::INVITATION_MAX;
+use boxoffice_node::testing::sim::Node;
 use boxoffice_raft::disk::Disk;
+use boxoffice_raft::peers::address_book::AddressBook;
+use boxoffice_raft::peers::bootstrap;
 use parking_lot::Mutex;
 
 use super::client::{context, fresh_request};

@@ -13,7 +13,7 @@
 //!   |  revert                   a running node goes back to an earlier state, with its memory
 //!   |  late_copy                a copy of a refused hold reaches a node that is behind
 //!   |  watch, verdict, cuts     checks during the run, at its end, and after a restore to any time
-//!  world       the nodes: `boxoffice_node::sim::Node`, the real product
+//!  world       the nodes: `boxoffice_node::testing::sim::Node`, the real product
 //!   |  network, disk, clock, provider   the simulated environment
 //!  options, rng, trace          parameters and random numbers from the seed; the hash of all events
 //! ```
@@ -22,25 +22,17 @@
 pub mod archive_files;
 pub mod client;
 pub mod clock;
-pub mod cuts;
-pub mod data_loss;
 pub mod disk;
-pub mod growth;
-pub mod guest;
 pub mod history;
-pub mod late_copy;
 pub mod members;
 pub mod nemesis;
 pub mod network;
 pub mod options;
-pub mod past;
 pub mod provider;
 pub mod queue;
-pub mod races;
-pub mod revert;
 pub mod rng;
 pub mod run;
-pub mod skew;
+mod scenario;
 pub mod stage;
 pub mod trace;
 pub mod verdict;

@@ -11,10 +11,10 @@ use tokio::sync::mpsc::UnboundedReceiver;
 use tokio::time::{Instant, sleep_until, timeout_at};
 
 use super::archive_files;
-use super::growth::Growth;
 use super::options::Layout;
-use super::past::Past;
 use super::rng::Rng;
+use super::scenario::growth::Growth;
+use super::scenario::past::Past;
 use super::world::{Crash, DATA_DIR, World};
 
 /// How often power failures may interrupt the start of a node.

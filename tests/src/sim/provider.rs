@@ -5,11 +5,11 @@
 use std::time::Duration;
 
 use async_trait::async_trait;
-use boxoffice_ledger::orders::RefundReport;
+use boxoffice_ledger::model::orders::RefundReport;
 use boxoffice_ledger::states::RefundState;
-use boxoffice_node::payment::events::{Events, ProviderEvent, Subject};
-use boxoffice_node::payment::signature::Refused;
-use boxoffice_node::payment::{
+use boxoffice_node::payments::events::{Events, ProviderEvent, Subject};
+use boxoffice_node::payments::signature::Refused;
+use boxoffice_node::payments::{
     Charge, DisputeReport, NewRefund, NoResponse, PaymentProvider, Payments, ProviderAttempt, ProviderPayment, ProviderStatus, Refunding,
 };
 use parking_lot::Mutex;

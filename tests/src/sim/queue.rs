@@ -5,9 +5,9 @@ use std::time::Duration;
 
 use boxoffice_api::backend::{Backend, BackendResult, Failure, Freshness};
 use boxoffice_ledger::ids::{EventId, PersonId, Slot, UserId};
-use boxoffice_ledger::merkle::TILE;
+use boxoffice_ledger::model::merkle::TILE;
+use boxoffice_ledger::model::queue::{CLOSE_DELAY, Identity, QueueReason, unpack};
 use boxoffice_ledger::outcome::Rejection;
-use boxoffice_ledger::queue::{CLOSE_DELAY, Identity, QueueReason, unpack};
 use boxoffice_ledger::seats::QueueState;
 use jepsen::check::queue::{Enter, Entry, Join, Poll, QueueObservations, QueuePlace, Record};
 use jepsen::queue::{Draw, Published};

@@ -5,22 +5,23 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use boxoffice_node::sim::Idle;
+use boxoffice_node::testing::sim::Idle;
 use tokio::sync::mpsc::unbounded_channel;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 
 use super::client::Client;
-use super::growth::Growth;
 use super::history::History;
 use super::nemesis::Nemesis;
 use super::options::{Layout, Options};
-use super::past::Past;
 use super::queue::Queue;
+use super::scenario::growth::Growth;
+use super::scenario::late_copy;
+use super::scenario::past::Past;
 use super::trace::{Trace, Violation};
 use super::watch::Watch;
 use super::world::World;
-use super::{late_copy, stage, verdict};
+use super::{stage, verdict};
 
 /// The result of a run.
 #[derive(Clone, Debug, Default)]

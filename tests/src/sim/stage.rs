@@ -8,11 +8,11 @@ use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::{Event, EventStatus, RefundPolicy, RefundWho, Role, SaleTerms};
 use boxoffice_ledger::ids::{EventId, PlanHash, Slot, UserId, VenueId};
-use boxoffice_ledger::merkle::Hash;
+use boxoffice_ledger::model::merkle::Hash;
+use boxoffice_ledger::model::plan::{Level, LevelIndex, Plan, Point, Row, Seat, SeatKind, Section};
+use boxoffice_ledger::model::queue::{Identity, QueueTerms};
+use boxoffice_ledger::model::tickets::EntryTerms;
 use boxoffice_ledger::money::Currency;
-use boxoffice_ledger::plan::{Level, LevelIndex, Plan, Point, Row, Seat, SeatKind, Section};
-use boxoffice_ledger::queue::{Identity, QueueTerms};
-use boxoffice_ledger::tickets::EntryTerms;
 use boxoffice_ledger::time::{Millis, Timestamp};
 use tokio::time::sleep;
 

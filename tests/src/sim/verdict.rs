@@ -5,25 +5,26 @@ use std::time::Duration;
 
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::ids::{EventId, OrderId, RefundId, Slot, UserId};
-use boxoffice_ledger::orders::Order;
-use boxoffice_ledger::plan::SeatIndex;
+use boxoffice_ledger::model::orders::Order;
+use boxoffice_ledger::model::plan::SeatIndex;
+use boxoffice_ledger::model::tickets::TicketRecord;
 use boxoffice_ledger::seats::{EventSale, SeatLedger};
 use boxoffice_ledger::states::{HoldState, OrderState, SeatState};
-use boxoffice_ledger::tickets::TicketRecord;
 use boxoffice_ledger::time::Now;
-use boxoffice_node::sim::Node;
-use boxoffice_raft::status::GroupStatus;
+use boxoffice_node::testing::sim::Node;
+use boxoffice_raft::group::status::GroupStatus;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::client::{fresh_request, settle};
 use super::history::{Held, History, Intent, Op};
 use super::options::Layout;
-use super::past::Past;
 use super::provider::{Payment, State};
 use super::queue::Queue;
 use super::rng::Rng;
+use super::scenario::past::Past;
+use super::scenario::{cuts, races, skew};
 use super::world::World;
-use super::{archive_files, cuts, races, skew, stage};
+use super::{archive_files, stage};
 
 /// The timeout of each step.
 const TIMEOUT: Duration = Duration::from_secs(180);

@@ -12,7 +12,7 @@ use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::groups::{GroupCounts, Shard};
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
 use boxoffice_ledger::ids::{ArchiveId, EventId, UserId};
-use boxoffice_node::sim::{Idle, Node};
+use boxoffice_node::testing::sim::{Idle, Node};
 use boxoffice_raft::disk::SimDisk;
 use boxoffice_raft::env::Env;
 use boxoffice_raft::options::{Listen, RaftOptions, Tuning};
@@ -23,12 +23,12 @@ use tokio::time::{Instant, timeout};
 
 use super::clock::{Clock, HOUR_US};
 use super::disk::SlowLoops;
-use super::growth::NEW_NODES;
 use super::members::Voters;
 use super::network::Net;
 use super::options::{Layout, Options};
 use super::provider::Provider;
 use super::rng::Rng;
+use super::scenario::growth::NEW_NODES;
 use super::trace::Trace;
 
 /// The data directory of every node on its simulated disk.

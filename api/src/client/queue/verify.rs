@@ -6,12 +6,12 @@ use std::collections::{HashMap, HashSet};
 use std::thread;
 
 use boxoffice_ledger::ids::PersonId;
-use boxoffice_ledger::merkle::{Hash, TILE, leaves, root};
-use boxoffice_ledger::queue::{CLOSE_DELAY, FIRST_LATE, Positions, late_position};
+use boxoffice_ledger::model::merkle::{Hash, TILE, leaves, root};
+use boxoffice_ledger::model::queue::{CLOSE_DELAY, FIRST_LATE, Positions, late_position};
 
 use super::{PublishedQueue, QueueClosing, QueueEntry, QueueRecord, Saved};
 use crate::beacon::BeaconKey;
-use crate::json::Rfc3339;
+use crate::http::json::Rfc3339;
 use crate::route::queue::Position;
 
 const TILE_PEOPLE: usize = TILE as usize;

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use boxoffice_ledger::command::*;
 use boxoffice_ledger::ids::*;
-use boxoffice_ledger::orders::Confirmation;
+use boxoffice_ledger::model::orders::Confirmation;
+use boxoffice_ledger::model::plan::*;
 use boxoffice_ledger::outcome::{HoldInfo, Rejection};
-use boxoffice_ledger::plan::*;
 use boxoffice_ledger::states::{AttemptState, HoldState, OrderState, RefundState, SeatState};
 use bytes::Bytes;
 

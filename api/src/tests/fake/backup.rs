@@ -1,8 +1,8 @@
 //! The fake's backups: one that was requested, and a successful and a failed one.
 
 use async_trait::async_trait;
-use boxoffice_ledger::backups::{BackupNote, Recovery};
 use boxoffice_ledger::ids::BackupId;
+use boxoffice_ledger::model::backup::{BackupNote, Recovery};
 use boxoffice_ledger::time::Timestamp;
 
 use super::Fake;

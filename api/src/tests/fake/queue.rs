@@ -1,10 +1,10 @@
 //! The fake's queue: one person waits, and it is the turn of everyone whose id is even.
 
 use async_trait::async_trait;
-use boxoffice_ledger::merkle::{Hash, sha256};
+use boxoffice_ledger::model::merkle::{Hash, sha256};
+use boxoffice_ledger::model::queue::drand::Signature;
+use boxoffice_ledger::model::queue::{CloseCause, CloseTime, Identity, QueueAction, QueueReason, QueueSession, QueueTerms};
 use boxoffice_ledger::outcome::Rejection;
-use boxoffice_ledger::queue::drand::Signature;
-use boxoffice_ledger::queue::{CloseCause, CloseTime, Identity, QueueAction, QueueReason, QueueSession, QueueTerms};
 use boxoffice_ledger::seats::{Inside, QueueEntry, QueueState};
 use bytes::Bytes;
 

@@ -2,9 +2,9 @@
 
 use async_trait::async_trait;
 use boxoffice_ledger::ids::*;
+use boxoffice_ledger::model::tickets::TicketState;
 use boxoffice_ledger::seats::WaitlistView;
 use boxoffice_ledger::states::OrderState;
-use boxoffice_ledger::tickets::TicketState;
 
 use super::Fake;
 use crate::backend::*;

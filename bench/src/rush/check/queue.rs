@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use boxoffice_ledger::ids::PersonId;
-use boxoffice_ledger::merkle::{Hash, Tree};
-use boxoffice_ledger::queue::commitment;
+use boxoffice_ledger::model::merkle::{Hash, Tree};
+use boxoffice_ledger::model::queue::commitment;
 
 use super::{Arrival, Check, ObservedThreshold, Visit};
 use crate::rush::people::{Draw, People, is_tout};

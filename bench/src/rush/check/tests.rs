@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use boxoffice_api::pass::Passes;
+use boxoffice_api::auth::pass::Passes;
 use boxoffice_ledger::ids::{EventId, OrderId, PersonId, UserId};
-use boxoffice_ledger::merkle::{Hash, Tree};
-use boxoffice_ledger::queue::{FIRST_LATE, commitment};
+use boxoffice_ledger::model::merkle::{Hash, Tree};
+use boxoffice_ledger::model::queue::{FIRST_LATE, commitment};
 
 use super::queue::{Entry, JoinList, admission, order_of_arrival, threshold};
 use super::sale::{Digests, Ticket, costs, payments, replicas, responses, seats, sold_out, touts};

@@ -134,7 +134,7 @@ impl Production {
             secrets.push((name, content));
         }
         if self.has_backups() {
-            secrets.push(("backup.key", boxoffice_node::secret::fresh()?));
+            secrets.push(("backup.key", boxoffice_node::process::secret::fresh()?));
         }
         Ok(secrets)
     }

@@ -1,9 +1,9 @@
 //! What a check without contradictions proves, and what it does not. `docs/queue.md` must say the same.
 
 use boxoffice_api::client::{QueueAudit, QueueClosing, QueueDraw};
-use boxoffice_ledger::queue::drand;
+use boxoffice_ledger::model::queue::drand;
 
-use crate::output::format_time;
+use crate::terminal::output::format_time;
 
 /// What no record can prove.
 const NEVER_PROVED: [&str; 4] = [
@@ -81,7 +81,7 @@ impl Meaning {
 #[cfg(test)]
 mod tests {
     use boxoffice_api::client::{PromisedTerms, QueueDrawResult};
-    use boxoffice_ledger::merkle::Hash;
+    use boxoffice_ledger::model::merkle::Hash;
     use boxoffice_ledger::time::Timestamp;
 
     use super::*;

@@ -12,7 +12,7 @@ use crate::command::{AccountCommand, Audited, Role};
 use crate::ids::{Request, RequestId, UserId};
 use crate::machine::Machine;
 use crate::outcome::{AccountOutcome, Rejection};
-use crate::testing::{check_round_trips, restore};
+use crate::testing::checks::{check_round_trips, restore};
 use crate::time::Timestamp;
 
 fn asked(command: AccountCommand) -> AccountCommand {

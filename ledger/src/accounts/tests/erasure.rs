@@ -3,7 +3,7 @@
 use super::identity::Bench;
 use super::*;
 use crate::command::ErasureCommand;
-use crate::tickets::{OFFER_TTL, TicketOffer};
+use crate::model::tickets::{OFFER_TTL, TicketOffer};
 
 /// Parses the commands of this module; `None` for others.
 pub fn parse(line: &Line<'_>, step: u64) -> Option<AccountCommand> {

@@ -3,7 +3,7 @@
 use super::*;
 use crate::command::{EmailCommand, KeyCommand, Mail, PasswordCommand, Scope, Scopes, SessionCommand};
 use crate::ids::{HoldId, KeyId, SessionId, WebhookId};
-use crate::tickets::TicketOffer;
+use crate::model::tickets::TicketOffer;
 
 const ADA: u64 = 1;
 const BOB: u64 = 2;

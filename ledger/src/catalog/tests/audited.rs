@@ -13,8 +13,8 @@ use crate::command::{Audited, CatalogCommand};
 use crate::ids::UserId;
 use crate::machine::Machine;
 use crate::outcome::{CatalogOutcome, Rejection};
-use crate::tables;
-use crate::testing::check_round_trips;
+use crate::testing::checks::check_round_trips;
+use crate::testing::tables;
 use crate::time::Timestamp;
 
 pub(super) fn asked(command: CatalogCommand) -> CatalogCommand {

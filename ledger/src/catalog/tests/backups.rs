@@ -4,14 +4,14 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use super::audited;
-use crate::backups::{BackupCommand, BackupNote, Recovery};
 use crate::catalog::CatalogLedger;
 use crate::command::CatalogCommand;
 use crate::ids::{BackupId, Request, RequestId};
 use crate::machine::Machine;
-use crate::members::{Founder, MemberCommand};
+use crate::model::backup::{BackupCommand, BackupNote, Recovery};
+use crate::model::members::{Founder, MemberCommand};
 use crate::outcome::CatalogOutcome;
-use crate::testing::{check_round_trips, restore};
+use crate::testing::checks::{check_round_trips, restore};
 use crate::time::Timestamp;
 
 fn ask(request: u128, backup: u128) -> CatalogCommand {

@@ -10,10 +10,10 @@ use crate::catalog::CatalogLedger;
 use crate::command::CatalogCommand;
 use crate::ids::EventId;
 use crate::machine::Machine;
-use crate::tables;
-use crate::testing::{check_replay, check_round_trips};
+use crate::model::visitors::Visitors;
+use crate::testing::checks::{check_replay, check_round_trips};
+use crate::testing::tables;
 use crate::time::Timestamp;
-use crate::visitors::Visitors;
 
 const LINES: [&str; 7] = [
     "views id=1 count=3",

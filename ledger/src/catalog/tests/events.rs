@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::command::RefundPolicy;
-use crate::tickets::Reentry;
+use crate::model::tickets::Reentry;
 
 fn hours(count: u64) -> Millis {
     Millis::from_mins(count * 60)

@@ -13,8 +13,8 @@ use crate::ids::SecretHash;
 use crate::ids::{Request, RequestId};
 use crate::level::Level;
 use crate::machine::Machine;
-use crate::members::{Founder, INVITATION_MAX, INVITATION_MIN, MemberCommand, MemberState};
-use crate::testing::{check_replay, check_round_trips, ledger_after};
+use crate::model::members::{Founder, INVITATION_MAX, INVITATION_MIN, MemberCommand, MemberState};
+use crate::testing::checks::{check_replay, check_round_trips, ledger_after};
 use crate::time::{Millis, Timestamp};
 
 fn request(number: u128) -> Request {

@@ -7,14 +7,14 @@ use proptest::prelude::*;
 
 use super::{apply, audited};
 use crate::catalog::CatalogLedger;
-use crate::change::ChangeId;
 use crate::command::CatalogCommand;
 use crate::ids::{EventId, Request, RequestId, UserId, WebhookId};
-use crate::testing::{check_replay, check_round_trips, ledger_after};
-use crate::time::Timestamp;
-use crate::webhooks::{
+use crate::model::change::ChangeId;
+use crate::model::webhooks::{
     GIVE_UP_AFTER, OLD_SECRET_FOR, OWNED_MAX, RECENT_MAX, Webhook, WebhookCommand, WebhookDelivery, WebhookReport, Webhooks,
 };
+use crate::testing::checks::{check_replay, check_round_trips, ledger_after};
+use crate::time::Timestamp;
 
 fn request(number: u128) -> Request {
     Request { id: RequestId(number), fingerprint: 1 }

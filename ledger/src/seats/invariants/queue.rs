@@ -4,7 +4,7 @@ use alloc::collections::BTreeMap;
 use alloc::format;
 
 use super::Check;
-use crate::queue::FIRST_LATE;
+use crate::model::queue::FIRST_LATE;
 use crate::seats::queue::Queue;
 
 pub(super) fn check(queue: &Queue) -> Check {

@@ -5,7 +5,7 @@ use alloc::format;
 
 use super::Check;
 use crate::ids::UserId;
-use crate::orders::{Order, Tender};
+use crate::model::orders::{Order, Tender};
 use crate::seats::event::EventSale;
 use crate::seats::records::Hold;
 

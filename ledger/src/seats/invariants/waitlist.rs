@@ -4,9 +4,9 @@ use alloc::collections::BTreeSet;
 use alloc::format;
 
 use super::Check;
+use crate::seats::booking::waitlist::NO_PLACE;
 use crate::seats::event::EventSale;
 use crate::seats::records::Hold;
-use crate::seats::waitlist::NO_PLACE;
 
 pub(super) fn check(sale: &EventSale) -> Check {
     let (list, buyers) = (&sale.waitlist, sale.waitlist.buyers.sorted());

@@ -16,7 +16,7 @@ use super::{EVENT, finish_event, read_event, read_part, write_event};
 use crate::codec::{CodecError, read_record};
 use crate::cow::CowMap;
 use crate::digest::Digest;
-use crate::orders::Refund;
+use crate::model::orders::Refund;
 use crate::snapshot::{FrameReader, FrameWriter, Header};
 use crate::time::Now;
 

@@ -3,8 +3,8 @@
 use super::super::tickets::{Conflict, Entry, Gate, Holder, TicketBook};
 use crate::codec::{CodecError, read_record};
 use crate::ids::TicketId;
+use crate::model::tickets::ScanReason;
 use crate::snapshot::FrameWriter;
-use crate::tickets::ScanReason;
 
 /// The first kind of these records.
 pub(super) const GATES: u8 = 40;

@@ -11,11 +11,11 @@ use crate::codec::CodecError;
 use crate::command::{Audited, BlockAction, MoneyCommand, SaleAction, SeatCommand};
 use crate::ids::{RefundId, Slot, UserId};
 use crate::machine::Machine;
-use crate::orders::Actor;
+use crate::model::orders::Actor;
+use crate::model::plan::SeatIndex;
 use crate::outcome::{Rejection, SeatOutcome};
-use crate::plan::SeatIndex;
 use crate::seats::SeatLedger;
-use crate::testing::check_round_trips;
+use crate::testing::checks::check_round_trips;
 use crate::time::Timestamp;
 
 const STAFF: UserId = UserId::new(5, Slot::new(10), 8);
@@ -86,7 +86,8 @@ fn an_audited_command_holds_no_other() {
 fn an_attempt_knows_when_it_was_decided() {
     let ledger = lived_through(scenario().len());
     let attempts = |number| ledger.order(EVENT, order_id(number)).unwrap().order.attempts;
-    let times = |attempts: Vec<crate::orders::Attempt>| attempts.iter().map(|one| (one.begun_at.0, one.decided_at.0)).collect::<Vec<_>>();
+    let times =
+        |attempts: Vec<crate::model::orders::Attempt>| attempts.iter().map(|one| (one.begun_at.0, one.decided_at.0)).collect::<Vec<_>>();
     assert_eq!(times(attempts(1)), [(5_000_000, 6_000_000)]);
     assert_eq!(times(attempts(2))[0], (9_000_000, 11_000_000));
 }

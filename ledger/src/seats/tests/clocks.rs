@@ -1,8 +1,8 @@
 //! Clocks that were wrong are corrected, in either direction. Holds and payments still last as long as promised.
 
 use super::*;
+use crate::model::tickets::ScanReason;
 use crate::states::AttemptState;
-use crate::tickets::ScanReason;
 
 const HOUR_US: u64 = 3_600_000_000;
 const MINUTE_US: u64 = 60_000_000;

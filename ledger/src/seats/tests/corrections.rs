@@ -2,11 +2,11 @@
 
 use super::*;
 use crate::command::RefundWho;
-use crate::orders::{InPerson, Tender};
-use crate::plan::LevelIndex;
-use crate::pricing::Policy;
-use crate::promos::{Discount, PromoAction, PromoTerms};
-use crate::ticket_types::{TicketType, TypeNumber, TypePrice};
+use crate::model::orders::{InPerson, Tender};
+use crate::model::plan::LevelIndex;
+use crate::model::pricing::Policy;
+use crate::model::promos::{Discount, PromoAction, PromoTerms};
+use crate::model::ticket_types::{TicketType, TypeNumber, TypePrice};
 
 const BUYER: UserId = UserId::new(5, Slot::new(10), 7);
 

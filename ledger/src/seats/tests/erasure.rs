@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::command::RefundWho;
-use crate::tickets::OFFER_TTL;
+use crate::model::tickets::OFFER_TTL;
 
 const ADDRESS: &str = "ada@example.org";
 const OWN_REASON: &str = "Ada Lovelace is ill";

@@ -8,12 +8,12 @@ use super::{BEFORE_MONEY, EVENT, SLOT, USER, frames, lived_through, order_id, re
 use crate::command::{MoneyCommand, SeatCommand};
 use crate::ids::{RefundId, TicketId};
 use crate::machine::Machine;
-use crate::orders::Actor;
-use crate::orders::{DISPUTES_MAX, DisputeState, REFUNDS_MAX};
+use crate::model::orders::Actor;
+use crate::model::orders::{DISPUTES_MAX, DisputeState, REFUNDS_MAX};
+use crate::model::tickets::{Claim, Direction, Scan, TicketAction};
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::seats::tickets::{CONFLICTS_MAX, GATES_MAX, OTHER_GATES, SCANS_MAX};
 use crate::seats::{EventSale, SeatLedger};
-use crate::tickets::{Claim, Direction, Scan, TicketAction};
 use crate::time::Timestamp;
 
 fn run(ledger: &mut SeatLedger, command: &SeatCommand) -> SeatOutcome {

@@ -1,8 +1,8 @@
 //! Round trips of prices that change, and detection of damaged records.
 
 use super::*;
-use crate::plan::LevelIndex;
-use crate::pricing::{CHANGES_MAX, CurvePoint, Demand, Policy, PriceCause, Tier};
+use crate::model::plan::LevelIndex;
+use crate::model::pricing::{CHANGES_MAX, CurvePoint, Demand, Policy, PriceCause, Tier};
 
 fn demand() -> Demand {
     Demand {

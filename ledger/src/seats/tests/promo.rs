@@ -1,8 +1,8 @@
 //! Round trips of promo codes and allocations, and detection of damaged records.
 
 use super::*;
-use crate::promos::{AllocationIndex, Applied, Discount, PromoAction, PromoReason, PromoTerms};
-use crate::seats::promos::kept_for;
+use crate::model::promos::{AllocationIndex, Applied, Discount, PromoAction, PromoReason, PromoTerms};
+use crate::seats::booking::promos::kept_for;
 
 fn promo(number: u128, action: PromoAction) -> SeatCommand {
     SeatCommand::Promo { request: request(number), event: EVENT, action }

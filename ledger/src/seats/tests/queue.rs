@@ -3,9 +3,9 @@
 use super::*;
 use crate::command::QueueCommand;
 use crate::ids::PersonId;
-use crate::merkle::Hash;
-use crate::origin::Origin;
-use crate::queue::{Commitment, Identity, QueueAction, QueueReason, QueueTerms, commitment};
+use crate::model::merkle::Hash;
+use crate::model::origin::Origin;
+use crate::model::queue::{Commitment, Identity, QueueAction, QueueReason, QueueTerms, commitment};
 
 const SECRET: Hash = Hash([7; 32]);
 
@@ -39,7 +39,7 @@ fn queue_scenario() -> Vec<SeatCommand> {
         QueueCommand::Restored { event, commitment: promise(1_790_000_000) },
         QueueCommand::Join { event, people: vec![PersonId(6)] },
         control(303, QueueAction::Pause),
-        QueueCommand::Draw { event, secret: SECRET, beacon: Some(crate::queue::drand::Signature([7; 48])), distinct: 5 },
+        QueueCommand::Draw { event, secret: SECRET, beacon: Some(crate::model::queue::drand::Signature([7; 48])), distinct: 5 },
         control(304, QueueAction::Resume),
         QueueCommand::Admit { event, is_slow: false },
         QueueCommand::Admit { event, is_slow: true },

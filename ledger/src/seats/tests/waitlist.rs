@@ -3,8 +3,8 @@
 use super::*;
 use crate::command::QueueCommand;
 use crate::ids::PersonId;
-use crate::origin::Origin;
-use crate::seats::waitlist::BUYERS_MAX;
+use crate::model::origin::Origin;
+use crate::seats::booking::waitlist::BUYERS_MAX;
 
 fn buyer(number: u128) -> UserId {
     UserId::new(5, Slot::new(9), number)

@@ -5,8 +5,8 @@ use alloc::format;
 use super::{chars_at_most, malformed};
 use crate::command::QueueCommand;
 use crate::limits::{HOLD_ITEMS_MAX, QUEUE_JOINS_MAX, QUEUE_VOIDS_MAX, REASON_CHARS_MAX};
+use crate::model::queue::QueueAction;
 use crate::outcome::Rejection;
-use crate::queue::QueueAction;
 
 pub(super) fn check(command: &QueueCommand) -> Result<(), Rejection> {
     match command {

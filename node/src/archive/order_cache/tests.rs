@@ -1,7 +1,7 @@
 //! The cache returns what was added, and any fault of it is only a miss.
 
 use super::*;
-use crate::archive::season::Season;
+use crate::testing::season::Season;
 
 /// A cache with the orders of one event.
 fn filled(dir: &Path, mib: u32, orders: u32) -> (OrderCache, ArchiveId, Arc<EventSale>) {

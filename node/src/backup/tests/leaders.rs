@@ -2,7 +2,7 @@
 
 use std::net::TcpListener;
 
-use boxoffice_ledger::backups::BackupCommand;
+use boxoffice_ledger::model::backup::BackupCommand;
 
 use super::*;
 use crate::backup::keep_log;

@@ -5,9 +5,9 @@ use std::time::Duration;
 use boxoffice_api::backend::{BackendResult, Context, Failure, QueuePlace};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::ids::{EventId, PersonId};
-use boxoffice_ledger::merkle::Tree;
+use boxoffice_ledger::model::merkle::Tree;
 
-use super::{place_in, queue_in, read_list};
+use super::requests::{place_in, queue_in, read_list};
 use crate::service::Service;
 
 /// Pause while a list gets the people of the last entries.

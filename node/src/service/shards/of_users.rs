@@ -3,13 +3,13 @@
 use boxoffice_api::backend::{BackendResult, Failure, Read};
 use boxoffice_ledger::accounts::{Account, AccountLedger, ClusterIdentity, Notice, Pointer};
 use boxoffice_ledger::ids::{EventId, OrderId, Request, SessionId, UserId};
-use boxoffice_ledger::tickets::TicketRecord;
+use boxoffice_ledger::model::tickets::TicketRecord;
 use boxoffice_ledger::time::{Now, Timestamp};
 
 use super::Local;
-use crate::blocking::blocking;
-use crate::inspect::check::{self, Compared, Expected};
+use crate::cluster::inspect::check::{self, Compared, Expected};
 use crate::mail::{Refusal, SendError, templates};
+use crate::process::blocking::blocking;
 
 /// Accounts that are read at a time. Their group cannot apply entries meanwhile.
 const PEOPLE_BATCH: usize = 1_024;

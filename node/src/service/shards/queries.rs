@@ -4,20 +4,20 @@
 use boxoffice_api::backend::{BackendResult, Read};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{Account, ClusterIdentity, Notice, Pointer};
-use boxoffice_ledger::change::ChangeId;
 use boxoffice_ledger::command::{Delivery, SaleSummary};
 use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, Request, SessionId, TicketId, UserId};
-use boxoffice_ledger::journal::JournalRow;
 use boxoffice_ledger::level::Level;
-use boxoffice_ledger::merkle::Tree;
+use boxoffice_ledger::model::change::ChangeId;
+use boxoffice_ledger::model::journal::JournalRow;
+use boxoffice_ledger::model::merkle::Tree;
+use boxoffice_ledger::model::orders::Order;
+use boxoffice_ledger::model::ticket_types::TicketType;
+use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
 use boxoffice_ledger::money::Currency;
-use boxoffice_ledger::orders::Order;
 use boxoffice_ledger::outcome::HoldInfo;
 use boxoffice_ledger::seats::{Gate, ListedFile, WaitlistView};
-use boxoffice_ledger::ticket_types::TicketType;
-use boxoffice_ledger::tickets::{TicketRecord, TicketState};
 use boxoffice_ledger::time::{Steady, Timestamp};
-use boxoffice_raft::calls::Answer;
+use boxoffice_raft::peers::calls::Answer;
 use minicbor::bytes::ByteVec;
 
 use super::of_events::{ArchiveCounts, MapState, SaleFacts};
@@ -25,7 +25,7 @@ use super::of_groups::{GroupMembers, SnapshotHead};
 use super::of_users::{AccountState, MailError};
 use super::wire::{self, Streamed};
 use super::{Ask, Local, WireHeaders, WireResponse};
-use crate::inspect::check::{Compared, Expected};
+use crate::cluster::inspect::check::{Compared, Expected};
 use crate::service::{Service, StepOutcome};
 
 /// `NUMBER [once] fn NAME(ARGUMENTS) -> REPLY;`. A query is repeated at another holder if its answer is lost, unless it is marked `once`.

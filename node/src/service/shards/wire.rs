@@ -9,7 +9,7 @@ use boxoffice_api::backend::{BackendResult, Context, Failure, Freshness, Read, R
 use boxoffice_cluster_config::request_tag::RequestTag;
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::outcome::Rejection;
-use boxoffice_raft::calls::{Answer, CallFailure, Messages};
+use boxoffice_raft::peers::calls::{Answer, CallFailure, Messages};
 use bytes::Bytes;
 use minicbor::{Decode, Encode};
 

@@ -153,7 +153,7 @@ const CHILD_DIR: &str = "BOXOFFICE_TEST_LOG_DIR";
 #[test]
 fn child_that_dies_at_a_crash_point() {
     let Some(dir) = std::env::var_os(CHILD_DIR).map(PathBuf::from) else { return };
-    crate::crash::arm(std::env::var("BOXOFFICE_CRASH").unwrap());
+    crate::testing::crash::arm(std::env::var("BOXOFFICE_CRASH").unwrap());
     let small = LogOptions { segment_bytes: 16 << 10, short_segment_bytes: 16 << 10, ..options_in(&dir) };
     let log = Log::open(Arc::new(RealDisk), small).unwrap();
     let (acked, acks) = mpsc::channel();

@@ -2,7 +2,7 @@
 
 use std::sync::{Arc, Mutex, PoisonError};
 
-use boxoffice_node::sim::Idle;
+use boxoffice_node::testing::sim::Idle;
 use boxoffice_tests::sim::options::Options;
 use boxoffice_tests::sim::run::{Outcome, run};
 use boxoffice_tests::sim::trace::Violation;

@@ -5,7 +5,7 @@ use std::time::Instant;
 use super::batch::{self, Job};
 
 /// All planted bugs, each with a seed that found it. That seed is tried first, which saves minutes. A change of the code can make it miss:
-/// the search then goes on with other seeds. `raft/src/planted` and `node/src/planted` describe the bugs.
+/// the search then goes on with other seeds. `raft/src/testing/planted` and `node/src/testing/planted` describe the bugs.
 pub const BUGS: [(&str, u64); 37] = [
     ("skip-fsync", 3),
     ("ack-before-flush", 6),

@@ -1,6 +1,6 @@
 //! Checks the terms and the draw of a queue: the history of its close, the secret, the beacon's signature, and terms that were saved.
 
-use boxoffice_ledger::queue::{CLOSE_DELAY, CloseCause, commitment, drand, seed};
+use boxoffice_ledger::model::queue::{CLOSE_DELAY, CloseCause, commitment, drand, seed};
 
 use super::QueueAudit;
 use crate::beacon::BeaconKey;

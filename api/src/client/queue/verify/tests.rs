@@ -1,9 +1,9 @@
 //! Records of queues that are made with the ledger's functions, and lies in them.
 
 use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::merkle::Tree;
-use boxoffice_ledger::queue::drand::{self, Signature};
-use boxoffice_ledger::queue::{CloseCause, CloseTime, Identity, QueueTerms, commitment, seed};
+use boxoffice_ledger::model::merkle::Tree;
+use boxoffice_ledger::model::queue::drand::{self, Signature};
+use boxoffice_ledger::model::queue::{CloseCause, CloseTime, Identity, QueueTerms, commitment, seed};
 use boxoffice_ledger::seats::{Closing, Draw};
 use boxoffice_ledger::time::{Millis, Timestamp};
 use serde::de::DeserializeOwned;
@@ -11,7 +11,7 @@ use serde::de::DeserializeOwned;
 use super::super::{PromisedTerms, QueueCloseTime, QueueDraw, QueueDrawResult};
 use super::*;
 use crate::backend::DrawView;
-use crate::route::queue_draw::QueueDrawOut;
+use crate::route::queue::draw::QueueDrawOut;
 
 /// A minute before drand published round 1000.
 const CLOSED: Timestamp = Timestamp(1_692_806_304_000_000);

@@ -1,0 +1,36 @@
+//! What people can do with their own data: correct it, get a copy, and have it erased.
+
+use async_trait::async_trait;
+use boxoffice_ledger::audit::AuditEntry;
+use boxoffice_ledger::command::OrderRecord;
+use boxoffice_ledger::time::Timestamp;
+
+use crate::backend::{Account, BackendResult, Caller, Context, KeyView, Read, RefundView, SessionView, TicketView, WriteContext, Written};
+
+/// The data of an account.
+#[derive(Clone, Debug)]
+pub struct Export {
+    pub account: Account,
+    pub created_at: Timestamp,
+    pub email_confirmed: bool,
+    /// Addresses that the account has left, and the one that it is about to get.
+    pub other_emails: Vec<String>,
+    pub sessions: Vec<SessionView>,
+    pub keys: Vec<KeyView>,
+    pub orders: Vec<OrderRecord>,
+    pub refunds: Vec<RefundView>,
+    pub tickets: Vec<TicketView>,
+    /// What the audit trails of the account's group have recorded of its owner.
+    pub audit: Vec<AuditEntry>,
+}
+
+#[async_trait]
+pub trait PersonalData: Send + Sync + 'static {
+    /// Changes the caller's name.
+    async fn rename(&self, write: WriteContext, name: String) -> BackendResult<Written<Account>>;
+    /// The caller's data. Fails rather than leave something out.
+    async fn export(&self, cx: Context, caller: Caller) -> BackendResult<Read<Export>>;
+    /// Erases the caller's account, given its password. Refused with the reason while the account is still needed. If the outcome is
+    /// unknown, the cluster continues by itself.
+    async fn erase_account(&self, cx: Context, caller: Caller, password: String) -> BackendResult<Written<()>>;
+}

@@ -1,0 +1,68 @@
+//! Holds and their payment.
+
+use async_trait::async_trait;
+use boxoffice_ledger::command::Choice;
+use boxoffice_ledger::ids::{EventId, HoldId};
+use boxoffice_ledger::model::orders::Tender;
+use boxoffice_ledger::outcome::HoldInfo;
+
+use crate::backend::{BackendResult, Caller, Context, HoldView, Payment, Person, Read, SaleRound, WriteContext, Written};
+
+/// What a buyer wants to hold, and on which terms.
+#[derive(Clone, Debug)]
+pub struct HoldInput {
+    pub choice: Choice,
+    /// The total that the buyer saw, in minor units. The hold is refused if it costs more.
+    pub expect_total: Option<u64>,
+    /// A promo code in its normal form.
+    pub promo: Option<String>,
+    /// The sale round that the buyer saw. The hold is refused in any other one.
+    pub sale_round: Option<SaleRound>,
+    /// Whether the request proves that the buyer has entered from the event's queue. If there is a queue, other holds are refused.
+    pub has_entered: bool,
+    /// Whether the caller holds the seats at the box office. They must manage the event.
+    pub is_in_person: bool,
+}
+
+/// A sale at the box office.
+#[derive(Clone, Debug)]
+pub struct InPersonSale {
+    pub tender: Tender,
+    pub buyer: Person,
+}
+
+#[async_trait]
+pub trait Booking: Send + Sync + 'static {
+    /// Holds seats.
+    async fn hold(&self, write: WriteContext, event: EventId, input: HoldInput) -> BackendResult<Written<HoldInfo>>;
+    /// Fails if [`Booking::hold`] would shed a hold of this event now, for a caller who has not entered from a queue. The failure counts as
+    /// a refused hold.
+    fn check_hold_capacity(&self, event: EventId) -> BackendResult<()>;
+    /// A hold of the caller, with the state of its payment. Holds of others are not found.
+    async fn get_hold(&self, cx: Context, caller: Caller, event: EventId, hold: HoldId) -> BackendResult<Read<HoldView>>;
+    /// Gives each ticket of a hold a type, by its name; `None` = the full price.
+    async fn set_ticket_types(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        hold: HoldId,
+        names: Vec<Option<String>>,
+    ) -> BackendResult<Written<HoldInfo>>;
+    async fn extend_hold(&self, write: WriteContext, event: EventId, hold: HoldId) -> BackendResult<Written<HoldInfo>>;
+    async fn release_hold(&self, write: WriteContext, event: EventId, hold: HoldId) -> BackendResult<Written<HoldInfo>>;
+}
+
+/// Payment of holds.
+#[async_trait]
+pub trait Checkout: Send + Sync + 'static {
+    /// Pays a hold. `method` is a token of the payment provider. It is ignored if the total is zero, and empty if the caller sent none.
+    async fn pay(&self, write: WriteContext, event: EventId, hold: HoldId, method: String) -> BackendResult<Written<Payment>>;
+    /// Sells a hold of the caller, who must manage the event, to a new guest.
+    async fn sell_in_person(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        hold: HoldId,
+        sale: InPersonSale,
+    ) -> BackendResult<Written<Payment>>;
+}

@@ -1,0 +1,8 @@
+//! Holds, seat maps, prices, promo codes and waiting lists.
+
+pub mod hold;
+pub mod prices;
+pub mod promos;
+pub mod sale;
+pub mod seat_map;
+pub mod waitlist;

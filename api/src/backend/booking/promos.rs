@@ -1,0 +1,57 @@
+//! Promo codes and allocations.
+
+use async_trait::async_trait;
+use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex};
+use boxoffice_ledger::model::promos::{PromoAction, PromoTerms};
+use boxoffice_ledger::money::Currency;
+use boxoffice_ledger::seats::{AllocationView, Tally};
+use boxoffice_ledger::time::Timestamp;
+
+use crate::backend::{BackendResult, Caller, Context, Page, Read, WriteContext, Written};
+
+/// A promo code as the event's coordinator sees it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PromoView {
+    pub code: String,
+    pub terms: PromoTerms,
+    /// Whether it can be used.
+    pub active: bool,
+    pub created_at: Timestamp,
+    /// Number of its uses, and the total of its discounts.
+    pub tally: Tally,
+    pub currency: Currency,
+}
+
+/// Seats and places to set aside, or to put back on sale.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct AllocationInput {
+    pub name: String,
+    /// Whether to put them back on sale.
+    pub put_back: bool,
+    pub seats: Vec<SeatIndex>,
+    /// Areas, with the number of places in each.
+    pub areas: Vec<(AreaIndex, u32)>,
+}
+
+/// Promo codes and allocations for events of the caller. Buyers use them with `Backend::hold`.
+#[async_trait]
+pub trait Promotions: Send + Sync + 'static {
+    /// Creates, enables or disables a code. Returns its new state.
+    async fn put_promo(&self, write: WriteContext, event: EventId, action: PromoAction) -> BackendResult<Written<PromoView>>;
+    /// The codes, oldest first.
+    async fn promos(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+        limit: usize,
+        cursor: Option<&str>,
+    ) -> BackendResult<Read<Page<PromoView>>>;
+    /// One code. `code` is in its normal form.
+    async fn promo(&self, cx: Context, caller: Caller, event: EventId, code: &str) -> BackendResult<Read<PromoView>>;
+    /// Sets seats and places aside, or puts them back on sale. Returns the new state of the allocation.
+    async fn allocate(&self, write: WriteContext, event: EventId, input: AllocationInput) -> BackendResult<Written<AllocationView>>;
+    /// The allocations, oldest first.
+    async fn allocations(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<Vec<AllocationView>>>;
+}

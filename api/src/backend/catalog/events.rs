@@ -1,0 +1,100 @@
+//! Events and their sales.
+
+use async_trait::async_trait;
+use boxoffice_ledger::command::{BlockAction, Event, SaleAction};
+use boxoffice_ledger::ids::{EventId, HoldId, PerformerId};
+use boxoffice_ledger::model::plan::{AreaIndex, Plan, SeatIndex};
+use boxoffice_ledger::states::SaleState;
+use boxoffice_ledger::time::Timestamp;
+
+use crate::backend::{
+    BackendResult, Caller, Context, EventFilter, EventView, Page, Problem, Read, VenueInput, When, WriteContext, Written,
+};
+
+/// An event to store, with the objects to create for it.
+#[derive(Clone, Debug)]
+pub struct EventInput {
+    /// With version 0, the event is new and gets an id. Otherwise the version is the one that the change is based on.
+    pub event: Event,
+    /// A venue to create for the event.
+    pub venue: Option<VenueInput>,
+    /// A plan to store for the event.
+    pub plan: Option<Plan>,
+    /// Replaces the event's performers.
+    pub performers: Option<Vec<PerformerRef>>,
+    /// What is wrong with the request so far. The backend adds what it finds, and writes nothing if there is any.
+    pub problems: Vec<Problem>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum PerformerRef {
+    Id(PerformerId),
+    /// The performer is found by this name, or created.
+    Name(String),
+}
+
+/// The result of storing an event.
+#[derive(Clone, Debug)]
+pub struct SavedEvent {
+    pub view: EventView,
+    /// Whether its sale exists and has these terms. Otherwise it soon will (202). Always true for a draft.
+    pub ready: bool,
+}
+
+/// An event with the figures that only its staff see.
+#[derive(Clone, Debug)]
+pub struct ManagedEvent {
+    pub view: EventView,
+    /// What buyers paid and did not get back, in minor units.
+    pub revenue: u64,
+    /// The number of orders with a failed refund that is still owed.
+    pub failed_refunds: usize,
+    /// The number of orders with an undecided dispute.
+    pub open_disputes: usize,
+}
+
+#[async_trait]
+pub trait Events: Send + Sync + 'static {
+    /// Published events, in the order of the filter.
+    async fn list_events(
+        &self,
+        cx: Context,
+        filter: &EventFilter,
+        limit: usize,
+        cursor: Option<&str>,
+    ) -> BackendResult<Read<Page<EventView>>>;
+    /// One event. Only those who manage it see a draft.
+    async fn event(&self, cx: Context, caller: Option<Caller>, event: EventId) -> BackendResult<Read<EventView>>;
+    /// An event that the caller manages. It is not found otherwise.
+    async fn managed_event(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<EventView>>;
+    /// The events that the caller manages, including drafts: upcoming ones with the next first, then past ones with the last first.
+    async fn managed_events(
+        &self,
+        cx: Context,
+        caller: Caller,
+        when: Option<When>,
+        limit: usize,
+        cursor: Option<&str>,
+    ) -> BackendResult<Read<Page<ManagedEvent>>>;
+    /// Creates or changes an event. Returns when its sale has the terms, or earlier with `ready: false`. A retry creates nothing twice.
+    async fn save_event(&self, write: WriteContext, input: EventInput) -> BackendResult<Written<SavedEvent>>;
+    async fn delete_draft(&self, write: WriteContext, event: EventId) -> BackendResult<Written<()>>;
+    /// Changes the number of places in an area of a published event.
+    async fn set_capacity(&self, write: WriteContext, event: EventId, area: AreaIndex, capacity: u32) -> BackendResult<Written<()>>;
+    /// Publishes a draft and waits until its seats can be held. `open` determines whether the sale opens now; `None` = as the event's terms
+    /// say.
+    async fn publish_event(&self, write: WriteContext, event: EventId, open: Option<bool>) -> BackendResult<Written<EventView>>;
+    /// Moves a published event to another start, or to one that is not known yet. Tickets stay valid.
+    async fn postpone_event(&self, write: WriteContext, event: EventId, starts_at: Option<Timestamp>) -> BackendResult<Written<EventView>>;
+    /// Opens, pauses, resumes, closes or cancels the sale of an event. Cancelling also removes the event from lists.
+    async fn move_sale(&self, write: WriteContext, event: EventId, action: SaleAction) -> BackendResult<Written<SaleState>>;
+    /// Blocks, unblocks or kills seats. Returns the revoked holds.
+    async fn block_seats(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        seats: Vec<SeatIndex>,
+        action: BlockAction,
+        reason: String,
+    ) -> BackendResult<Written<Vec<HoldId>>>;
+}

@@ -1,0 +1,79 @@
+//! Imports of listings.
+
+use async_trait::async_trait;
+use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::money::Currency;
+use boxoffice_ledger::time::{Millis, Timestamp};
+use schemars::JsonSchema;
+use serde::Serialize;
+
+use crate::backend::{BackendResult, Caller, Context, Problem, Written};
+
+/// The venue of an imported event. It is found by name and city, or created.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ImportPlace {
+    pub name: String,
+    pub city: String,
+    /// ISO 3166 alpha-2 code, or empty.
+    pub country: String,
+    /// IANA name of an existing time zone.
+    pub time_zone: String,
+    /// Number of places if the venue is created. It gets one area of places without numbers.
+    pub capacity: u32,
+}
+
+/// An event that is created unless it exists.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ImportItem {
+    /// The key of the event at its source. Caller and key identify the event for ever.
+    pub key: String,
+    pub name: String,
+    pub description: String,
+    /// Such as "concert".
+    pub category: String,
+    pub place: ImportPlace,
+    /// Name and genre of each performer. Performers are found by name, or created.
+    pub performers: Vec<(String, String)>,
+    pub starts_at: Timestamp,
+    /// `None` if the source has no end.
+    pub duration: Option<Millis>,
+    pub currency: Currency,
+    /// Price of every place, in minor units.
+    pub price: u64,
+    /// Most tickets per user; 0 = no limit.
+    pub per_user_limit: u32,
+}
+
+/// The result for one event.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ImportOutcome {
+    /// The event was created. Its seats can be held soon.
+    Created(EventId),
+    /// The event existed and was not changed.
+    Existing(EventId),
+    /// The event cannot be created.
+    Refused(Vec<Problem>),
+}
+
+/// Number of created and of existing objects.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+pub struct ImportTally {
+    pub created: usize,
+    pub reused: usize,
+}
+
+/// The result of importing a batch.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ImportReport {
+    /// One outcome for each item, in order.
+    pub outcomes: Vec<ImportOutcome>,
+    pub venues: ImportTally,
+    pub performers: ImportTally,
+}
+
+/// Imports of many events at once.
+#[async_trait]
+pub trait Imports: Send + Sync + 'static {
+    /// Creates the events that do not exist, with their venues and performers. A repeated import creates nothing.
+    async fn import_events(&self, cx: Context, caller: Caller, items: Vec<ImportItem>) -> BackendResult<Written<ImportReport>>;
+}

@@ -1,0 +1,137 @@
+//! Full-text search and suggestions.
+
+use async_trait::async_trait;
+use boxoffice_ledger::ids::{PerformerId, VenueId};
+use boxoffice_ledger::money::Currency;
+use schemars::JsonSchema;
+use serde::Serialize;
+use strum::{EnumString, IntoStaticStr, VariantNames};
+
+use crate::backend::{BackendResult, Bound, Context, EventView, Read};
+use crate::wire::{Named, object};
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct SearchQuery {
+    /// The text that the user typed.
+    pub text: String,
+    /// Only in this city. Its words must be next to each other; case and accents do not matter.
+    pub city: Option<String>,
+    /// Only in this category.
+    pub category: Option<String>,
+    /// Only at this venue.
+    pub venue: Option<VenueId>,
+    /// Only with this performer.
+    pub performer: Option<PerformerId>,
+    /// Only events that start at this time or later.
+    pub from: Option<Bound>,
+    /// Only events that start before this time.
+    pub to: Option<Bound>,
+    /// Only if its prices are in this currency. It is set if one of the following is more than zero.
+    pub currency: Option<Currency>,
+    /// Only if the lowest price is at least this, in minor units.
+    pub min_price: Option<u64>,
+    /// Only if the lowest price is at most this, in minor units.
+    pub max_price: Option<u64>,
+    /// Only events with free seats or places.
+    pub available: bool,
+    /// Only events whose seats can be held now.
+    pub on_sale: bool,
+    /// The properties by which all hits are counted.
+    pub facets: Vec<Facet>,
+}
+
+/// A property by which hits are counted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantNames, EnumString)]
+#[strum(serialize_all = "snake_case", const_into_str)]
+pub enum Facet {
+    Category,
+    City,
+    Venue,
+    /// Month of the start, in the local time of the event's city.
+    Month,
+}
+
+/// Roughly how much of an event is free.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case", const_into_str)]
+pub enum Availability {
+    /// A tenth or more.
+    Available,
+    /// Less than a tenth.
+    Few,
+    /// Nothing, or the event is not on sale.
+    SoldOut,
+}
+
+/// A search hit.
+#[derive(Clone, Debug)]
+pub struct FoundEvent {
+    pub view: EventView,
+    pub availability: Availability,
+}
+
+/// Counts of all hits by one property.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[schemars(rename = "Facet")]
+pub struct FacetCounts {
+    pub facet: Named<Facet>,
+    pub values: Vec<FacetValue>,
+}
+
+/// Number of hits with a value.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+pub struct FacetValue {
+    // For a venue, its id. `name` is then its name.
+    pub value: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+    pub events: u64,
+}
+
+/// The result of a search.
+#[derive(Clone, Debug, Default)]
+pub struct SearchResults {
+    /// A page of events, best first.
+    pub items: Vec<FoundEvent>,
+    /// Cursor of the next page, if there is one.
+    pub next: Option<String>,
+    /// The requested facets, in the same order, with the most frequent values first.
+    pub facets: Vec<FacetCounts>,
+    /// Whether the events match only some words of the query.
+    pub is_partial: bool,
+}
+
+/// The type of object that a suggestion names.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case", const_into_str)]
+pub enum SuggestionKind {
+    Event,
+    Performer,
+    Venue,
+    City,
+}
+
+/// A completion of the typed text.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(tag = "object", rename = "suggestion")]
+#[schemars(rename = "Suggestion", transform = object("suggestion"))]
+pub struct Suggestion {
+    pub kind: Named<SuggestionKind>,
+    pub text: String,
+    pub events: u64,
+}
+
+/// Search in this node's own index. Needs no quorum.
+#[async_trait]
+pub trait Search: Send + Sync + 'static {
+    /// Published events that match the words and filters, best first. The revision is that of the index.
+    async fn search_events(
+        &self,
+        cx: Context,
+        query: &SearchQuery,
+        limit: usize,
+        cursor: Option<&str>,
+    ) -> BackendResult<Read<SearchResults>>;
+    /// Names that complete the typed text, best first and without duplicates.
+    async fn suggest(&self, cx: Context, typed: &str, limit: usize) -> BackendResult<Read<Vec<Suggestion>>>;
+}

@@ -1,0 +1,42 @@
+//! Venues, performers, seating plans and seat maps.
+
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use boxoffice_ledger::command::{Performer, Venue};
+use boxoffice_ledger::ids::{EventId, PerformerId, PlanHash, VenueId};
+use boxoffice_ledger::model::plan::Plan;
+
+use crate::backend::{BackendResult, Caller, Context, Page, PerformerInput, Read, SeatMap, VenueInput, WriteContext, Written};
+
+#[async_trait]
+pub trait Catalog: Send + Sync + 'static {
+    /// The seats of an event.
+    async fn seat_map(&self, cx: Context, event: EventId) -> BackendResult<Read<SeatMap>>;
+    /// A seating plan by its hash.
+    async fn layout(&self, cx: Context, hash: PlanHash) -> BackendResult<Arc<Plan>>;
+    /// Venues, ordered by id.
+    async fn venues(&self, cx: Context, limit: usize, cursor: Option<&str>) -> BackendResult<Read<Page<Arc<Venue>>>>;
+    async fn venue(&self, cx: Context, venue: VenueId) -> BackendResult<Read<Arc<Venue>>>;
+    /// The venue with this name in this city that the caller would use for a new event. Case and accents do not matter.
+    async fn find_venue(&self, cx: Context, caller: Caller, name: &str, city: &str) -> BackendResult<Option<Arc<Venue>>>;
+    /// Stores a seating plan that events can then name by its hash.
+    async fn store_plan(&self, cx: Context, plan: &Plan) -> BackendResult<PlanHash>;
+    /// Creates a venue (`target` is `None`), or changes the one that is at the given version.
+    async fn put_venue(&self, write: WriteContext, target: Option<(VenueId, u64)>, input: VenueInput)
+    -> BackendResult<Written<Arc<Venue>>>;
+    /// E-mails a proposed correction to the owner of a venue.
+    async fn propose_correction(&self, cx: Context, caller: Caller, venue: VenueId, text: String) -> BackendResult<()>;
+    /// Sets the seating plan of a venue.
+    async fn put_plan(&self, write: WriteContext, venue: VenueId, plan: Plan) -> BackendResult<Written<Arc<Venue>>>;
+    /// Performers, ordered by id.
+    async fn performers(&self, cx: Context, limit: usize, cursor: Option<&str>) -> BackendResult<Read<Page<Arc<Performer>>>>;
+    async fn performer(&self, cx: Context, performer: PerformerId) -> BackendResult<Read<Arc<Performer>>>;
+    /// Creates or changes a performer, like [`Catalog::put_venue`].
+    async fn put_performer(
+        &self,
+        write: WriteContext,
+        target: Option<(PerformerId, u64)>,
+        input: PerformerInput,
+    ) -> BackendResult<Written<Arc<Performer>>>;
+}

@@ -1,0 +1,4 @@
+//! The change feed and customers' webhooks.
+
+pub mod feed;
+pub mod webhooks;

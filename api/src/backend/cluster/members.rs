@@ -1,0 +1,187 @@
+//! The nodes of the cluster: state, membership and leadership.
+
+use async_trait::async_trait;
+use boxoffice_cluster_config::groups::Shard;
+use boxoffice_ledger::ids::Request;
+use boxoffice_ledger::level::Level;
+use boxoffice_ledger::model::members::MemberState;
+use boxoffice_ledger::time::Millis;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::backend::{BackendResult, Caller, ClusterStatus, Context, Read, WriteContext, Written};
+use crate::wire::{Named, Rfc3339, object};
+
+/// The state of a node.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "object", rename = "node")]
+#[schemars(rename = "Node", transform = object("node"))]
+pub struct NodeView {
+    pub node: u64,
+    pub cluster: String,
+    /// The random id of the cluster. Null while this node belongs to no cluster.
+    pub cluster_id: Option<String>,
+    /// The groups that it holds, as `i/n`.
+    pub shard: String,
+    /// The number of event groups in the whole cluster.
+    pub event_groups: u32,
+    /// The number of user groups in the whole cluster.
+    pub user_groups: u32,
+    /// The groups of this node.
+    pub groups: Vec<GroupView>,
+    // The next three count from the start of the process.
+    pub log_fsyncs: u64,
+    pub log_bytes: u64,
+    pub cpu_us: u64,
+    /// Resident memory of the process, in bytes.
+    pub memory_bytes: u64,
+    // The catalog index that the search index reflects.
+    pub search_index: Option<u64>,
+    // The backend leaves this 0, and the API server sets it.
+    pub live_sockets: usize,
+    pub version: String,
+    /// The feature level of the cluster. It rises when the last node runs a newer version.
+    pub feature_level: u32,
+    /// The newest feature level that this node's version supports.
+    pub feature_level_supported: u32,
+    /// Whether its disk has free space.
+    pub writable: bool,
+    /// Why the cluster no longer accepts this node: it was removed, or its data directory is an old copy or was lost.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub expelled: Option<String>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "Group")]
+pub struct GroupView {
+    pub group: u32,
+    #[schemars(extend("enum" = ["catalog", "events", "users"]))]
+    pub kind: String,
+    #[schemars(extend("enum" = ["leader", "follower", "learner", "candidate", "stopped"]))]
+    pub role: String,
+    pub leader: Option<u64>,
+    pub term: u64,
+    pub applied: u64,
+    pub last: u64,
+    /// How far the group's time is ahead of the cluster's, in milliseconds, because clocks were ahead. `boxoffice cluster reset-time`
+    /// corrects it. Left out if 0.
+    #[serde(default, skip_serializing_if = "is_zero")]
+    pub ahead_ms: u64,
+}
+
+/// Whether a number is 0 and is left out.
+#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde hands over references")]
+fn is_zero(number: &u64) -> bool {
+    *number == 0
+}
+
+/// A node of the cluster.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "object", rename = "member")]
+#[schemars(rename = "Member", transform = object("member"))]
+pub struct MemberView {
+    pub node: u64,
+    pub peer: String,
+    pub http: String,
+    /// The groups that it holds, as `i/n`.
+    pub shard: String,
+    pub state: Named<MemberState>,
+    /// Whether a removed node has left all of its groups, and can be turned off.
+    pub gone: bool,
+    pub since: Rfc3339,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub expires_at: Option<Rfc3339>,
+    /// Whether the answering node has heard from this node recently.
+    pub reachable: bool,
+    /// Number of groups that it leads.
+    pub leads: u32,
+    /// Number of groups in which it votes.
+    pub votes: u32,
+    /// Number of groups in which it is a learner.
+    pub learns: u32,
+    /// Progress of an unfinished change of its membership. Only the leader of the catalog knows this.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub note: Option<String>,
+}
+
+/// A cluster that was just created.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "object", rename = "cluster")]
+#[schemars(rename = "Cluster", transform = object("cluster"))]
+pub struct Bootstrapped {
+    pub cluster: String,
+    /// The random id of the cluster.
+    pub cluster_id: String,
+}
+
+/// An invitation for a new node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(tag = "object", rename = "invitation")]
+#[schemars(rename = "Invitation", transform = object("invitation"))]
+pub struct Invited {
+    pub node: u64,
+    /// The token works once. It is returned only in this response.
+    pub token: String,
+    pub expires_at: Rfc3339,
+}
+
+/// The information about the cluster that a new node needs.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "object", rename = "membership")]
+#[schemars(rename = "Membership", transform = object("membership"))]
+pub struct Joined {
+    pub cluster: String,
+    /// The random id of the cluster.
+    pub cluster_id: String,
+    pub node: u64,
+    pub event_groups: u32,
+    pub user_groups: u32,
+    /// Increases with every change to the list of nodes.
+    pub revision: u64,
+    pub members: Vec<Address>,
+    /// Node numbers that are never used again.
+    pub removed: Vec<u64>,
+    /// The feature level that the node's version must support.
+    pub level: u32,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Address {
+    pub node: u64,
+    pub peer: String,
+    /// The groups that it holds, as `i/n`.
+    pub shard: String,
+}
+
+/// Membership of the cluster.
+#[async_trait]
+pub trait Membership: Send + Sync + 'static {
+    /// Creates a cluster of the configured members, if all of them respond and none belongs to one.
+    async fn bootstrap(&self, caller: Caller) -> BackendResult<Bootstrapped>;
+    /// All members, including removed ones.
+    async fn members(&self, cx: Context) -> BackendResult<Read<Vec<MemberView>>>;
+    /// Asks every member for its status. Needs no quorum, and does not wait long for a member.
+    async fn cluster_status(&self) -> BackendResult<ClusterStatus>;
+    /// Assigns a number to a new node and creates its token.
+    async fn invite_member(
+        &self,
+        write: WriteContext,
+        peer: String,
+        http: String,
+        shard: Shard,
+        ttl: Millis,
+    ) -> BackendResult<Written<Invited>>;
+    /// Lets a node join with its token. `level` is the newest feature level that its build knows. A wrong node number does not use up the
+    /// token.
+    async fn join_cluster(&self, cx: Context, request: Request, node: u64, level: Level, token: &str) -> BackendResult<Written<Joined>>;
+    /// Stops a node from voting and leading, or lets it take part again.
+    async fn drain_member(&self, write: WriteContext, node: u64, drain: bool) -> BackendResult<Written<MemberView>>;
+    /// Removes a node permanently. Refused if a group would lose its quorum.
+    async fn remove_member(&self, write: WriteContext, node: u64) -> BackendResult<Written<MemberView>>;
+    /// Moves the leadership of a group to a node.
+    async fn move_leader(&self, cx: Context, caller: Caller, group: u32, node: u64) -> BackendResult<()>;
+    /// Distributes the leaders evenly. Returns the groups whose leader moved, with the new leaders.
+    async fn rebalance(&self, cx: Context, caller: Caller) -> BackendResult<Vec<(u32, u64)>>;
+    /// Resets the time of every group that is ahead of the cluster's. Returns these groups, and how far they were ahead, in milliseconds.
+    async fn reset_time(&self, cx: Context, caller: Caller) -> BackendResult<Vec<(u32, u64)>>;
+}

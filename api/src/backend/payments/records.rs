@@ -1,0 +1,105 @@
+//! The orders, tickets and takings of an event, for those who manage it.
+
+use std::collections::{BTreeMap, HashMap};
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
+use boxoffice_ledger::model::orders::{Takings, Tender};
+use boxoffice_ledger::model::plan::LevelIndex;
+use boxoffice_ledger::model::ticket_types::TypeNumber;
+use boxoffice_ledger::model::tickets::TicketState;
+use boxoffice_ledger::seats::{EventSale, WaitlistView};
+use boxoffice_ledger::states::OrderState;
+use boxoffice_ledger::time::Timestamp;
+use jiff::civil::Date;
+
+use crate::backend::{BackendResult, Caller, Context, EventView, Read, TicketView, WriteContext, Written};
+
+/// Selects orders or tickets, which are ordered by the id `I` and have the state `S`.
+#[derive(Clone, Debug)]
+pub struct RecordQuery<I, S> {
+    /// A part of a name or an e-mail address, a receipt number, an id or a seat.
+    pub text: Option<String>,
+    /// `None` = all tickets, or all orders that got a receipt.
+    pub state: Option<S>,
+    /// The last record of the previous page.
+    pub after: Option<I>,
+    pub limit: usize,
+}
+
+/// The records that a query found in a copy of a sale. The copy does not change, so an export of any length is consistent.
+#[derive(Clone, Debug)]
+pub struct Found<I> {
+    pub event: EventView,
+    pub sale: Arc<EventSale>,
+    /// When the copy was taken.
+    pub at: Timestamp,
+    pub ids: Vec<I>,
+    pub has_more: bool,
+}
+
+impl<I: ToString> Found<I> {
+    /// The cursor of the next page, if there is one.
+    pub fn next_cursor(&self) -> Option<String> {
+        self.ids.last().filter(|_| self.has_more).map(I::to_string)
+    }
+}
+
+/// An account, as staff see it. Each text may be empty.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Person {
+    pub name: String,
+    pub email: String,
+}
+
+/// Accounts by id. Those that were erased or never existed are missing.
+pub type People = HashMap<UserId, Person>;
+
+/// The takings of an event. Each breakdown except the one by seller adds up to the total.
+#[derive(Clone, Debug, Default)]
+pub struct Report {
+    /// The number of confirmed orders.
+    pub orders: u64,
+    pub total: Takings,
+    /// By the day at the venue. A refund or dispute counts on its own day, not on that of the sale.
+    pub by_day: BTreeMap<Date, Takings>,
+    pub by_level: BTreeMap<LevelIndex, Takings>,
+    pub by_type: BTreeMap<Option<TypeNumber>, Takings>,
+    /// `None` = online.
+    pub by_tender: BTreeMap<Option<Tender>, Takings>,
+    /// What each member of staff sold and refunded at the box office.
+    pub by_seller: BTreeMap<(Date, UserId, Tender), Takings>,
+}
+
+/// All calls except [`Records::people`] fail with "not found" unless the caller manages the event.
+#[async_trait]
+pub trait Records: Send + Sync + 'static {
+    /// Orders, newest first.
+    async fn find_orders(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+        query: RecordQuery<OrderId, OrderState>,
+    ) -> BackendResult<Read<Found<OrderId>>>;
+    /// Tickets, oldest first.
+    async fn find_tickets(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+        query: RecordQuery<TicketId, TicketState>,
+    ) -> BackendResult<Read<Found<TicketId>>>;
+    /// The names and addresses of accounts. The caller must have checked the right to see them.
+    async fn people(&self, cx: Context, users: Vec<UserId>) -> BackendResult<People>;
+    async fn report(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<(EventView, Report)>>;
+    /// The waiting list, in its order.
+    async fn waiting_buyers(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<Vec<(UserId, WaitlistView)>>>;
+    /// Writes to the audit trail that the caller exports data of an event.
+    async fn record_export(&self, cx: Context, caller: Caller, event: EventId, what: &str) -> BackendResult<()>;
+    /// The valid tickets of an order that its buyer still has, with their codes. It counts as an export.
+    async fn print_order(&self, write: WriteContext, order: OrderId) -> BackendResult<Vec<TicketView>>;
+    /// Mails an order to its buyer again. It counts as an export, and a retry sends no second e-mail.
+    async fn resend_order(&self, write: WriteContext, order: OrderId) -> BackendResult<Written<()>>;
+}

@@ -1,0 +1,233 @@
+//! Payments, refunds and disputes, as values for the [`Backend`](crate::backend::Backend) trait.
+
+use boxoffice_ledger::ids::{AttemptId, EventId, OrderId, RefundId, TicketId};
+use boxoffice_ledger::model::orders::{DisputeState, Takings};
+use boxoffice_ledger::outcome::HoldInfo;
+use boxoffice_ledger::states::{AttemptState, RefundState};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::backend::SaleStage;
+use crate::wire::{CurrencyCode, MoneyOut, Named, Rfc3339, Text, object};
+
+/// The state of a payment, and the buyer's next step. These are fields of the hold or order that is paid.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[schemars(rename = "Payment")]
+pub struct Progress {
+    pub payment: Named<AttemptState>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub next_action: Option<NextAction>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub decline_code: Option<String>,
+    /// Set instead of `decline_code` if neither the buyer nor their card is the reason: `provider_error` or `unknown_payment_method`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub error_code: Option<String>,
+}
+
+// A page that the buyer has to open (3-D Secure).
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+pub struct NextAction {
+    pub url: String,
+}
+
+impl Progress {
+    pub fn new(state: AttemptState, url: Option<String>, decline_code: Option<String>) -> Self {
+        Self { payment: Named(state), next_action: url.map(|url| NextAction { url }), decline_code, error_code: None }
+    }
+}
+
+/// A payment attempt as staff see it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(tag = "object", rename = "payment_attempt")]
+#[schemars(rename = "Attempt", transform = object("payment_attempt"))]
+pub struct AttemptView {
+    pub id: Text<AttemptId>,
+    pub state: Named<AttemptState>,
+    pub begun_at: Rfc3339,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub decided_at: Option<Rfc3339>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub pinned_ms: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub decline_code: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub error_code: Option<String>,
+    /// The payment provider's id of the attempt.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub provider_id: Option<String>,
+}
+
+/// A hold with the progress of its payment.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct HoldView {
+    pub hold: HoldInfo,
+    /// Its last payment attempt, if there was one.
+    pub payment: Option<Progress>,
+}
+
+/// The input for a refund.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct RefundInput {
+    /// The tickets to refund. Without tickets and amount, all remaining tickets of the order are refunded.
+    pub tickets: Vec<TicketId>,
+    /// The amount to refund, in minor units. For staff only.
+    pub amount: Option<u64>,
+    pub reason: String,
+    /// Whether the seats are taken off sale instead of being put back on sale. For staff only.
+    pub block: bool,
+    /// Whether staff paid what failed refunds owed in another way. No money moves.
+    pub paid_elsewhere: bool,
+    /// Whether the request is for staff only.
+    pub staff: bool,
+}
+
+/// A refund.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(tag = "object", rename = "refund")]
+#[schemars(rename = "Refund", transform = object("refund"))]
+pub struct RefundView {
+    pub id: Text<RefundId>,
+    pub order: Text<OrderId>,
+    pub state: Named<RefundState>,
+    pub amount: MoneyOut,
+    /// What staff paid the buyer in another way. It cannot be refunded again.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub paid_elsewhere: Option<MoneyOut>,
+    pub tickets: Vec<Text<TicketId>>,
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub reason: String,
+    pub requested_at: Rfc3339,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub failure_code: Option<String>,
+    /// The payment provider's id of the refund. A refund that has it and is still `requested` is pending there.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub provider_id: Option<String>,
+}
+
+/// A dispute.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(tag = "object", rename = "dispute")]
+#[schemars(rename = "Dispute", transform = object("dispute"))]
+pub struct DisputeView {
+    pub id: String,
+    pub state: Named<DisputeState>,
+    pub amount: MoneyOut,
+    pub opened_at: Rfc3339,
+}
+
+/// The state of an event's sale, for its coordinator.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(tag = "object", rename = "sale")]
+#[schemars(rename = "SaleStatus", transform = object("sale"))]
+pub struct SaleStatus {
+    pub event: Text<EventId>,
+    pub state: Named<SaleStage>,
+    pub available: u32,
+    pub held: u32,
+    pub sold: u32,
+    pub capacity: u32,
+    /// Progress of the refunds for a cancelled event.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub refunds: Option<RefundCounts>,
+    pub incidents: Incidents,
+    /// The number of buyers on the waiting list.
+    pub waiting: usize,
+    pub currency: Text<CurrencyCode>,
+    pub takings: TakingsOut,
+}
+
+/// Sums of tickets and money. Amounts are in minor units.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+#[schemars(rename = "Takings")]
+pub struct TakingsOut {
+    /// Tickets that were issued, including those that were refunded later.
+    pub tickets: u64,
+    pub refunded_tickets: u64,
+    /// What buyers paid, after discounts.
+    pub gross: u64,
+    /// What promo codes took off.
+    pub discounts: u64,
+    /// What buyers got back or will. Failed refunds are not included.
+    pub refunded: u64,
+    /// Lost disputes.
+    pub charged_back: u64,
+    /// Disputes that are not decided yet. They are still part of `net`.
+    pub disputed: u64,
+    /// `gross` less `refunded` and `charged_back`. The provider's fees are not deducted.
+    pub net: i64,
+    /// The tax that `net` includes. It is rounded once per order.
+    pub tax: i64,
+}
+
+impl From<Takings> for TakingsOut {
+    fn from(takings: Takings) -> Self {
+        let Takings { tickets, refunded_tickets, gross, discounts, refunded, charged_back, disputed, tax } = takings;
+        Self { tickets, refunded_tickets, gross, discounts, refunded, charged_back, disputed, net: takings.net(), tax }
+    }
+}
+
+/// Orders with a failed refund or a dispute.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+pub struct Incidents {
+    /// A refund failed, and the buyer is still owed money.
+    pub refund_failed: OrderList,
+    /// A dispute is not decided.
+    pub disputed: OrderList,
+    /// A dispute was lost.
+    pub charged_back: OrderList,
+}
+
+/// Most ids in an [`OrderList`].
+const LISTED_MAX: usize = 100;
+
+/// A number of orders, with the ids of the oldest 100.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+pub struct OrderList {
+    pub count: usize,
+    pub orders: Vec<Text<OrderId>>,
+}
+
+impl From<Vec<OrderId>> for OrderList {
+    fn from(orders: Vec<OrderId>) -> Self {
+        Self { count: orders.len(), orders: orders.into_iter().take(LISTED_MAX).map(Text).collect() }
+    }
+}
+
+// The orders of a cancelled event, by the state of their refunds.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+pub struct RefundCounts {
+    pub orders: u64,
+    pub done: u64,
+    pub pending: u64,
+    // A failed refund is still owed. Staff must act.
+    pub failed: u64,
+}
+
+/// The money of one payment attempt, according to the ledger or to the payment provider.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "object", rename = "payment_record")]
+#[schemars(rename = "PaymentRecord", transform = object("payment_record"))]
+pub struct PaymentRecord {
+    /// The provider's id of the payment. Empty if the ledger does not know it.
+    pub provider_id: String,
+    pub order: String,
+    pub attempt: String,
+    pub currency: String,
+    pub amounts: PaymentAmounts,
+    /// Whether the cluster still has to send a request about it, so that the two sides may differ. Only in the ledger's records.
+    pub in_progress: bool,
+}
+
+/// Amounts in minor units.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct PaymentAmounts {
+    /// Authorized, and not captured.
+    pub reserved: u64,
+    pub captured: u64,
+    /// All refunds except failed ones.
+    pub refunded: u64,
+    /// Withdrawn for disputes that are not decided.
+    pub disputed: u64,
+    /// Lost in disputes.
+    pub charged_back: u64,
+}

@@ -1,0 +1,5 @@
+//! Tickets, transfers, gates and scans.
+
+pub mod my_tickets;
+pub mod scan;
+pub mod types;

@@ -1,0 +1,233 @@
+//! Declares routes. A route is an axum handler with its access rules, its limits and its description in the OpenAPI document.
+
+pub mod authenticate;
+pub mod export;
+pub mod extract;
+mod operation;
+pub mod response;
+pub mod schemas;
+mod signature;
+
+use axum::handler::Handler;
+use axum::routing::{self, MethodRouter};
+use boxoffice_ledger::command::{Role, Scope};
+
+use crate::state::App;
+pub use operation::{JsonBody, Operation, Parameter, Success};
+pub use signature::{Describe, Signature};
+
+pub const PUBLIC: Access = Access::Public;
+pub const OPTIONAL: Access = Access::Optional;
+/// Includes guests, who buy without a password.
+pub const GUEST: Access = Access::Role(Role::Guest);
+pub const USER: Access = Access::Role(Role::Customer);
+/// May scan tickets. The backend checks for which events.
+pub const GATE: Access = Access::Role(Role::Gate);
+pub const COORDINATOR: Access = Access::Role(Role::Coordinator);
+pub const OPERATOR: Access = Access::Role(Role::Operator);
+pub const ADMIN: Access = Access::Role(Role::Admin);
+
+/// API keys do not work on the route.
+pub const NO_SCOPE: Option<Scope> = None;
+pub const BOOK: Option<Scope> = Some(Scope::Book);
+pub const TICKETS: Option<Scope> = Some(Scope::Tickets);
+pub const EVENTS: Option<Scope> = Some(Scope::Events);
+pub const SCAN: Option<Scope> = Some(Scope::Scan);
+pub const OPERATE: Option<Scope> = Some(Scope::Operate);
+
+/// Largest request body of a route that sets no other limit, in bytes.
+const BODY_BYTES_MAX: usize = 64 * 1024;
+
+/// Collects routes. Role and scope are required arguments: if they were extractors, a forgotten one would make a route public.
+#[derive(Default)]
+pub struct Routes {
+    pub all: Vec<Route>,
+    /// The sections of the OpenAPI document, as (name, description).
+    pub tags: Vec<(&'static str, &'static str)>,
+}
+
+/// One method of one path.
+pub struct Route {
+    pub method: Verb,
+    /// Path, with parameters in braces.
+    pub path: &'static str,
+    pub access: Access,
+    /// The scope with which an API key acts for its owner here. Without it, a key counts as a visitor where no account is required, and is
+    /// refused on all other routes.
+    pub scope: Option<Scope>,
+    pub key: Key,
+    pub class: Class,
+    /// Largest body, in bytes.
+    pub body_max: usize,
+    pub body_kind: BodyKind,
+    /// Names of the accepted query parameters. `None` if the query is not checked.
+    pub query: Option<Vec<&'static str>>,
+    pub operation: Operation,
+    pub handler: MethodRouter<App>,
+}
+
+/// The methods that the API uses.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Verb {
+    /// Includes HEAD.
+    Get,
+    Post,
+    Patch,
+    Delete,
+}
+
+/// The account that a route requires.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Access {
+    /// No account is required, and the response is the same for everyone: the handler does not see who the caller is.
+    Public,
+    /// No account is required. What the caller's account may see or do beyond that depends on the access that it has now.
+    Optional,
+    /// Accounts with this role or a higher one.
+    Role(Role),
+}
+
+/// Whether a route takes an Idempotency-Key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Key {
+    /// The header is ignored.
+    None,
+    /// The header is optional. Without it, every request counts as a new one.
+    Optional,
+    Required,
+}
+
+/// The limits that apply to a route.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Class {
+    /// The usual limits.
+    Normal,
+    /// The usual limits, and the stricter ones of logins and registrations.
+    Login,
+    /// A separate, wide limit per address. Probes are served even if the node is overloaded.
+    Probe,
+}
+
+/// The type of a route's request body.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum BodyKind {
+    Json,
+    /// JSON, or a CSV file in any encoding.
+    JsonOrCsv,
+    /// The fields of an HTML form.
+    Form,
+    /// An image. Its format is detected from its content.
+    Image,
+}
+
+impl Routes {
+    /// Adds the routes of these resources, as one section of the OpenAPI document.
+    pub fn tag(&mut self, name: &'static str, description: &'static str, resources: &[fn(&mut Self)]) {
+        self.tags.push((name, description));
+        let first = self.all.len();
+        resources.iter().for_each(|add_routes| add_routes(self));
+        self.all[first..].iter_mut().for_each(|route| route.operation.tag = name);
+    }
+
+    /// Adds a GET route, which also serves HEAD.
+    pub fn get<H, T: 'static, A>(&mut self, path: &'static str, access: Access, scope: Option<Scope>, handler: H) -> &mut Route
+    where
+        H: Handler<T, App> + Signature<A>,
+    {
+        self.add(Verb::Get, path, access, scope, routing::get(handler), H::describe)
+    }
+
+    /// Adds a POST route. It requires an Idempotency-Key, unless [`Route::no_idempotency_key`] follows.
+    pub fn post<H, T: 'static, A>(&mut self, path: &'static str, access: Access, scope: Option<Scope>, handler: H) -> &mut Route
+    where
+        H: Handler<T, App> + Signature<A>,
+    {
+        self.add(Verb::Post, path, access, scope, routing::post(handler), H::describe)
+    }
+
+    /// Adds a PATCH route. An Idempotency-Key is optional.
+    pub fn patch<H, T: 'static, A>(&mut self, path: &'static str, access: Access, scope: Option<Scope>, handler: H) -> &mut Route
+    where
+        H: Handler<T, App> + Signature<A>,
+    {
+        self.add(Verb::Patch, path, access, scope, routing::patch(handler), H::describe)
+    }
+
+    /// Adds a DELETE route. An Idempotency-Key is optional.
+    pub fn delete<H, T: 'static, A>(&mut self, path: &'static str, access: Access, scope: Option<Scope>, handler: H) -> &mut Route
+    where
+        H: Handler<T, App> + Signature<A>,
+    {
+        self.add(Verb::Delete, path, access, scope, routing::delete(handler), H::describe)
+    }
+
+    fn add(
+        &mut self,
+        method: Verb,
+        path: &'static str,
+        access: Access,
+        scope: Option<Scope>,
+        handler: MethodRouter<App>,
+        describe: fn(&mut Route),
+    ) -> &mut Route {
+        let key = match method {
+            Verb::Get => Key::None,
+            Verb::Post => Key::Required,
+            Verb::Patch | Verb::Delete => Key::Optional,
+        };
+        let (class, body_max, body_kind) = (Class::Normal, BODY_BYTES_MAX, BodyKind::Json);
+        let (query, operation) = (Some(Vec::new()), Operation::default());
+        let route = self.all.push_mut(Route { method, path, access, scope, key, class, body_max, body_kind, query, operation, handler });
+        describe(route);
+        route
+    }
+}
+
+impl Route {
+    /// For writes that are harmless to repeat.
+    pub fn no_idempotency_key(&mut self) -> &mut Self {
+        self.key = Key::None;
+        self
+    }
+
+    /// Applies the rate limits of logins, for routes that hash or check secrets.
+    pub fn login_limits(&mut self) -> &mut Self {
+        self.class = Class::Login;
+        self
+    }
+
+    /// Serves the route during an overload too, and on the port for probes.
+    pub fn probe(&mut self) -> &mut Self {
+        self.class = Class::Probe;
+        self
+    }
+
+    /// Sets the largest body, in bytes.
+    pub fn body_max(&mut self, bytes: usize) -> &mut Self {
+        self.body_max = bytes;
+        self
+    }
+
+    /// Sets the type of a body that is not JSON.
+    pub fn body_kind(&mut self, kind: BodyKind) -> &mut Self {
+        self.body_kind = kind;
+        self
+    }
+
+    /// For pages that other sites link to. Such links can carry their own parameters.
+    pub fn ignore_query(&mut self) -> &mut Self {
+        self.query = None;
+        self
+    }
+}
+
+impl Verb {
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Get => "GET",
+            Self::Post => "POST",
+            Self::Patch => "PATCH",
+            Self::Delete => "DELETE",
+        }
+    }
+}

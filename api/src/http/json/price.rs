@@ -1,0 +1,168 @@
+//! Price policies, and price changes with their inputs. Prices, their history and the change feed show them.
+
+use boxoffice_ledger::model::plan::LevelIndex;
+use boxoffice_ledger::model::pricing::{CurvePoint, Policy, PriceCause, PriceChange, Tier};
+use boxoffice_ledger::money::Currency;
+use schemars::JsonSchema;
+use serde::Serialize;
+
+use super::{Named, Rfc3339, Text};
+use crate::wire::CurrencyCode;
+use crate::wire::decimals;
+
+/// The price policy of a level.
+#[derive(Default, Serialize, JsonSchema)]
+pub struct PricePolicyOut {
+    #[serde(rename = "type")]
+    #[schemars(extend("enum" = ["fixed", "tiers", "demand"]))]
+    kind: &'static str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    tiers: Option<Vec<TierOut>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    curve: Option<Vec<CurvePointOut>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    floor: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ceiling: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    step_max: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    interval_s: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    gain_bps: Option<u32>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    band_bps: Option<u32>,
+}
+
+#[derive(Serialize, JsonSchema)]
+struct TierOut {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    places: Option<u32>,
+    price: u64,
+}
+
+#[derive(Serialize, JsonSchema)]
+struct CurvePointOut {
+    at: Rfc3339,
+    sold_bps: u32,
+}
+
+impl PricePolicyOut {
+    /// A policy. Amounts are in minor units.
+    pub fn new(policy: &Policy) -> Self {
+        let out = Self { kind: policy.into_str(), ..Self::default() };
+        match policy {
+            Policy::Fixed => out,
+            Policy::Tiers(tiers) => {
+                let tier = |tier: &Tier| TierOut { places: Some(tier.places).filter(|places| *places > 0), price: tier.price };
+                Self { tiers: Some(tiers.iter().map(tier).collect()), ..out }
+            }
+            Policy::Demand(demand) => {
+                let point = |point: &CurvePoint| CurvePointOut { at: Rfc3339(point.at), sold_bps: point.sold_bps };
+                Self {
+                    curve: Some(demand.curve.iter().map(point).collect()),
+                    floor: Some(demand.floor),
+                    ceiling: Some(demand.ceiling),
+                    step_max: Some(demand.step_max),
+                    interval_s: Some(demand.interval.0 / 1000),
+                    gain_bps: Some(demand.gain_bps),
+                    band_bps: Some(demand.band_bps),
+                    ..out
+                }
+            }
+        }
+    }
+}
+
+/// A price change with its inputs. Amounts are in minor units.
+#[derive(Serialize, JsonSchema)]
+pub struct PriceChangeOut {
+    level: u16,
+    version: u32,
+    at: Rfc3339,
+    /// Currency of all amounts, including those in the policy.
+    currency: Text<CurrencyCode>,
+    /// Decimal places of the currency.
+    decimals: u32,
+    from: u64,
+    to: u64,
+    #[schemars(with = "Named<PriceCause>")]
+    cause: &'static str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    inputs: Option<InputsOut>,
+    /// Index of the new tier, from 0.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    tier: Option<u16>,
+    /// Number of held and sold places at that time.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    taken: Option<u32>,
+    /// The new policy.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    policy: Option<PricePolicyOut>,
+    /// The coordinator's reason for the change.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reason: Option<String>,
+    /// The price that staff set, in minor units.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    corrected_price: Option<u64>,
+}
+
+/// The inputs of a price step.
+#[derive(Serialize, JsonSchema)]
+struct InputsOut {
+    /// Number of all places: free, held and sold.
+    capacity: u32,
+    sold: u32,
+    /// Number of places that were sold at the previous step.
+    sold_before: u32,
+    /// Time of the previous step.
+    since: Rfc3339,
+    /// Number of held places; at most two count for each account.
+    held: u32,
+    /// The smoothed number of held places at the previous step, in thousandths.
+    smooth_before: u64,
+    /// The resulting share, in parts per million.
+    share_ppm: u64,
+}
+
+impl PriceChangeOut {
+    pub fn new(level: LevelIndex, change: &PriceChange, currency: Currency) -> Self {
+        let mut out = Self {
+            level: level.0,
+            version: change.version,
+            at: Rfc3339(change.at),
+            currency: Text(CurrencyCode(currency)),
+            decimals: decimals(currency),
+            from: change.from,
+            to: change.to,
+            cause: change.cause.into_str(),
+            inputs: None,
+            tier: None,
+            taken: None,
+            policy: None,
+            reason: None,
+            corrected_price: None,
+        };
+        match &change.cause {
+            PriceCause::Demand(inputs) => {
+                out.inputs = Some(InputsOut {
+                    capacity: inputs.capacity,
+                    sold: inputs.sold,
+                    sold_before: inputs.sold_before,
+                    since: Rfc3339(inputs.since),
+                    held: inputs.held,
+                    smooth_before: inputs.smooth_before,
+                    share_ppm: inputs.share(),
+                });
+            }
+            PriceCause::TierExhausted { tier, taken } | PriceCause::TierReopened { tier, taken } => {
+                (out.tier, out.taken) = (Some(*tier), Some(*taken));
+            }
+            PriceCause::Policy { policy, taken, reason, price } => {
+                (out.taken, out.corrected_price) = (Some(*taken), *price);
+                (out.policy, out.reason) = (Some(PricePolicyOut::new(policy)), Some(reason.clone()));
+            }
+        }
+        out
+    }
+}

@@ -1,0 +1,305 @@
+//! Converts the failures of the backend to problems. Covers every [`Failure`] and [`Rejection`].
+
+use axum::http::header::WWW_AUTHENTICATE;
+use boxoffice_ledger::model::promos::PromoReason;
+use boxoffice_ledger::model::queue::QueueReason;
+use boxoffice_ledger::model::tickets::{LastScan, ScanReason};
+use boxoffice_ledger::outcome::{Obstacle, Rejection};
+use boxoffice_ledger::states::{HoldState, SaleState};
+use serde_json::{Value, json};
+
+use super::error::{Code, HttpProblem};
+use super::headers::BEARER;
+use super::json::{self, Rfc3339};
+use crate::backend::{Failure, Problem, SaleRound, SaleStage};
+use crate::layout::PriceList;
+
+/// How many seats and areas the `detail` of a problem names. Its other members list all of them.
+const NAMED_MAX: usize = 3;
+
+impl From<Failure> for HttpProblem {
+    fn from(failure: Failure) -> Self {
+        from_failure(failure, None)
+    }
+}
+
+/// The problem for a failure. `offer` provides the labels and prices of seats: a handler whose command names seats or areas must pass it.
+pub fn from_failure(failure: Failure, offer: Option<&PriceList>) -> HttpProblem {
+    match failure {
+        Failure::Rejected(rejection, revision) => {
+            let mut problem = match rejection {
+                Rejection::SaleRoundChanged { current } => {
+                    let round = SaleRound { incarnation: revision.incarnation, number: current };
+                    HttpProblem::new(Code::SaleRoundChanged, "Seats are on sale again.").with("sale_round", round.to_string().into())
+                }
+                other => from_rejection(other, offer),
+            };
+            problem.more.revision = Some(revision);
+            problem
+        }
+        Failure::Replayed(failure) => {
+            let mut problem = from_failure(*failure, offer);
+            problem.more.replayed = true;
+            problem
+        }
+        Failure::Declined { code, .. } => {
+            HttpProblem::new(Code::PaymentDeclined, format!("The provider declined the payment: {code}.")).with("decline_code", code.into())
+        }
+        Failure::NotFound(what) => HttpProblem::not_found(what),
+        Failure::EmailUnconfirmed => HttpProblem::new(Code::EmailUnconfirmed, "Confirm your e-mail address first."),
+        Failure::Forbidden(why) => HttpProblem::new(Code::Forbidden, why),
+        Failure::BadCredentials => bad_credentials(),
+        Failure::Guessed { retry_at } => {
+            let detail = "Too many failed log-ins. Try again later.";
+            let mut problem = HttpProblem::new(Code::RateLimited, detail);
+            problem.more.retry_at = Some(retry_at);
+            problem
+        }
+        Failure::LoggedOut => HttpProblem::unauthenticated(),
+        Failure::LinkOver => HttpProblem::new(Code::LinkOver, "The link is invalid, has expired, or was already used."),
+        Failure::NotAdmitted(reason) => ticket_refused(reason, None),
+        Failure::Invalid(problems) => HttpProblem::invalid(&problems),
+        Failure::NoProvider => {
+            HttpProblem::new(Code::PaymentsUnavailable, "Nothing happened. Without a payment provider, only free tickets are available.")
+        }
+        Failure::ProviderError => HttpProblem::new(
+            Code::PaymentsUnavailable,
+            "The payment provider failed, or refused our account. Nothing was charged. Try again later, with a new Idempotency-Key.",
+        ),
+        Failure::Restoring => {
+            HttpProblem::new(Code::Restoring, "Nothing happened. Recent payments are being checked first.").after_ms(5_000)
+        }
+        Failure::Upgrading(version) => {
+            HttpProblem::new(Code::Upgrading, format!("Available when all nodes run version {version} or newer.")).after_ms(10_000)
+        }
+        Failure::NotReady(why) => HttpProblem::new(Code::NotReady, why).after_ms(1_000),
+        Failure::ArchiveUnreadable { is_lost } => {
+            let detail = "Nothing happened. The records of this past event cannot be read at the moment.";
+            HttpProblem::new(Code::ArchiveUnavailable, detail).after_ms(if is_lost { 60_000 } else { 2_000 })
+        }
+        Failure::NoQuorum(ms) => HttpProblem::new(Code::NoQuorum, "Nothing happened. Please try again shortly.").after_ms(ms),
+        Failure::Overloaded(ms) => HttpProblem::new(Code::Overloaded, "Nothing happened. Please try again shortly.").after_ms(ms),
+        Failure::BadSignature(why) => HttpProblem::new(Code::BadSignature, why),
+        Failure::Misrouted => HttpProblem::new(Code::Internal, "The request reached a node that does not have its data."),
+        Failure::Gone => HttpProblem::new(Code::RevisionGone, "The cluster was restored from a backup after this revision."),
+        Failure::ChangesGone(oldest) => {
+            let oldest: Vec<Value> = oldest.iter().map(|place| place.to_string().into()).collect();
+            HttpProblem::new(Code::ChangesGone, "This node no longer has all changes after this position.").with("oldest", oldest.into())
+        }
+        Failure::Unknown => {
+            HttpProblem::new(Code::OutcomeUnknown, "The result did not arrive in time. Retry with the same Idempotency-Key.").after_ms(500)
+        }
+    }
+}
+
+/// 401 for a wrong e-mail or password. The response does not reveal which one is wrong.
+pub fn bad_credentials() -> HttpProblem {
+    HttpProblem::new(Code::BadCredentials, "There is no account with this e-mail and password.").header(WWW_AUTHENTICATE, BEARER)
+}
+
+fn from_rejection(rejection: Rejection, offer: Option<&PriceList>) -> HttpProblem {
+    match rejection {
+        Rejection::Malformed { pointer, detail } => HttpProblem::invalid(&[Problem { pointer, code: "invalid", detail }]),
+        Rejection::RequestReused => {
+            HttpProblem::new(Code::IdempotencyKeyReused, "This key was used for a different request. Use a new key.")
+        }
+        Rejection::RequestsFull => {
+            HttpProblem::new(Code::Overloaded, "Nothing happened. There were too many requests of this kind in the last ten minutes.")
+                .after_ms(10_000)
+        }
+        Rejection::NotFound { what } => HttpProblem::not_found(&what),
+        Rejection::Archived => HttpProblem::new(Code::EventArchived, "The event is over, and has been archived."),
+        Rejection::VersionMismatch { current } => {
+            HttpProblem::new(Code::VersionMismatch, format!("The current version is {current}.")).with("current", current.into())
+        }
+        Rejection::Frozen { pointer, detail } => HttpProblem::new(Code::FieldFrozen, detail).with("pointer", pointer.into()),
+        Rejection::EmailTaken => HttpProblem::new(Code::EmailTaken, "Log in instead."),
+        Rejection::SaleNotOn { state, opens_at } => {
+            // The coordinator has opened the sale, but its opening time has not come yet.
+            let stage = if state == SaleState::OnSale { SaleStage::Scheduled } else { state.into() };
+            let problem = HttpProblem::new(Code::SaleNotOn, format!("The sale is {}.", stage.into_str()));
+            let problem = problem.with("state", stage.into_str().into());
+            match opens_at {
+                Some(at) => problem.with("opens_at", Rfc3339(at).to_string().into()),
+                None => problem,
+            }
+        }
+        Rejection::SaleMove { state } => {
+            HttpProblem::new(Code::SaleMoveRefused, format!("The sale is {}.", state.into_str())).with("state", state.into_str().into())
+        }
+        Rejection::HoldEnded { state } => {
+            let code = if state == HoldState::Expired { Code::HoldExpired } else { Code::HoldEnded };
+            HttpProblem::new(code, format!("The hold is {}.", state.into_str())).with("state", state.into_str().into())
+        }
+        Rejection::AttemptLive => HttpProblem::new(Code::PaymentInProgress, "A payment for this order is in progress.").after_ms(1_000),
+        Rejection::TooSoon { retry_at } => too_soon(retry_at),
+        Rejection::AmountMismatch { expected } => {
+            HttpProblem::new(Code::AmountMismatch, "The authorized amount differs from the total of the order.")
+                .with("expected", expected.into())
+        }
+        Rejection::TicketRefused { reason, used } => ticket_refused(reason, used),
+        Rejection::PromoRefused { reason } => promo_refused(reason),
+        Rejection::ErasureRefused { reason } => erasure_refused(reason),
+        Rejection::WrongState { detail } => HttpProblem::new(Code::WrongState, detail),
+        Rejection::QueueRefused { reason } => queue_refused(reason),
+        choice => from_choice(choice, offer),
+    }
+}
+
+/// The problems for a buyer's choice of seats or terms.
+fn from_choice(rejection: Rejection, offer: Option<&PriceList>) -> HttpProblem {
+    match rejection {
+        Rejection::SoldOut => HttpProblem::new(Code::SoldOut, "Nothing is left at the moment."),
+        Rejection::SeatsUnavailable { conflicts, areas, alternatives } => seats_unavailable(&conflicts, &areas, &alternatives, offer),
+        Rejection::NothingFits => HttpProblem::new(Code::NothingFits, "No free seats fit the request."),
+        Rejection::Orphans { seats } => {
+            let seats: Vec<Value> = seats.iter().map(|&seat| json::seat_value(seat, offer)).collect();
+            let detail = detail_of(seats.iter().map(|seat| format!("Seat {} would be left alone.", label(seat, "seat"))));
+            HttpProblem::new(Code::OrphanSeats, detail).with("seats", seats.into())
+        }
+        Rejection::LimitReached { limit, have } => {
+            HttpProblem::new(Code::LimitReached, format!("You have {have} of {limit} tickets. This request would exceed the limit."))
+                .with("limit", limit.into())
+                .with("have", have.into())
+        }
+        Rejection::AddressLimit { limit } => {
+            let detail = format!(
+                "Buyers in your network may have {limit} unpaid or free seats together, and have reached that. Use another \
+                 connection, such as mobile data, or wait until others have paid."
+            );
+            HttpProblem::new(Code::AddressLimit, detail).with("limit", limit.into())
+        }
+        Rejection::CardLimit { limit } => {
+            HttpProblem::new(Code::CardLimit, format!("One card can pay for at most {limit} tickets of this event."))
+                .with("limit", limit.into())
+        }
+        Rejection::PriceChanged { total, currency } => {
+            HttpProblem::new(Code::PriceChanged, "The total is higher than expect_total.").with("total", json::money_value(total, currency))
+        }
+        other => HttpProblem::new(Code::WrongState, format!("{other:?}")),
+    }
+}
+
+fn erasure_refused(reason: Obstacle) -> HttpProblem {
+    let detail = match reason {
+        Obstacle::Admin => "An admin's account cannot be erased. Ask another admin to change your role first.",
+        Obstacle::EmailChange => "The change of your e-mail address can still be undone. Try again a week after it.",
+        Obstacle::Tickets => "You have tickets for a coming event. Return or transfer them, or try again after the event.",
+        Obstacle::Hold => "Seats are held for you. Release them, or wait until the hold has ended.",
+        Obstacle::Refund => "A refund to you is not complete. Try again when you have the money.",
+        Obstacle::Events => "You organise a coming event. Cancel it, or try again after the event.",
+        Obstacle::HandOver => "Tickets that you bought as a guest are not all in your account yet. Open the link in their e-mail again.",
+        Obstacle::Changing => "An order or a ticket of yours is changing. Try again in a moment.",
+    };
+    HttpProblem::new(Code::ErasureRefused, detail).with("reason", reason.into_str().into())
+}
+
+/// 422 for a promo code that cannot be used.
+pub fn promo_refused(reason: PromoReason) -> HttpProblem {
+    let detail = match reason {
+        PromoReason::Unknown => "This promo code does not exist or is not active.",
+        PromoReason::Expired => "This promo code has expired.",
+        PromoReason::UsedUp => "This promo code has reached its usage limit.",
+        PromoReason::NotForTheseSeats => "This promo code is not valid for these seats.",
+    };
+    let errors = json!([{"pointer": "/promo", "code": reason.into_str(), "detail": detail}]);
+    HttpProblem::new(Code::PromoRefused, detail).with("reason", reason.into_str().into()).with("errors", errors)
+}
+
+/// The problem for a person whom a queue does not let in.
+pub fn queue_refused(reason: QueueReason) -> HttpProblem {
+    let (code, detail) = match reason {
+        QueueReason::AdmissionRequired => {
+            return HttpProblem::new(
+                Code::AdmissionRequired,
+                "Buyers of this event enter from a queue, for a limited time. Join the queue or enter first.",
+            );
+        }
+        QueueReason::Paused => (Code::NotYourTurn, "The queue is paused. Nobody loses their place."),
+        QueueReason::JoinAgain => {
+            (Code::JoinAgain, "Join the queue again. Your time to buy is over, the organiser voided your place, or a restore lost it.")
+        }
+        QueueReason::NotYourTurn => (Code::NotYourTurn, "Other people are before you."),
+    };
+    HttpProblem::new(code, detail).with("reason", reason.into_str().into())
+}
+
+fn ticket_refused(reason: ScanReason, used: Option<LastScan>) -> HttpProblem {
+    let detail = match reason {
+        ScanReason::BadCode => "This is not a valid ticket code.",
+        ScanReason::WrongEvent => "This ticket is for another event.",
+        ScanReason::UnknownTicket => "This ticket does not exist.",
+        ScanReason::Void => "This ticket was refunded or cancelled.",
+        ScanReason::Transferred => "This code is outdated: the ticket has a new code, was transferred, or is offered to someone.",
+        ScanReason::OutsideDoors => "The doors are closed.",
+        ScanReason::AlreadyUsed => "This ticket was already used.",
+        ScanReason::NoReentry => "The ticket holder has left, and this event does not allow re-entry.",
+        ScanReason::NotInside => "The ticket holder is not inside.",
+        ScanReason::GateRemoved => "The account that made the scan had been removed from the gate.",
+    };
+    let problem = HttpProblem::new(Code::TicketRefused, detail).with("reason", reason.into_str().into());
+    match used {
+        Some(used) => problem.with("used_at", Rfc3339(used.at).to_string().into()).with("used_gate", used.gate.into()),
+        None => problem,
+    }
+}
+
+fn too_soon(retry_at: Option<boxoffice_ledger::time::Timestamp>) -> HttpProblem {
+    match retry_at {
+        Some(moment) => {
+            let at = Rfc3339(moment).to_string();
+            let mut problem = HttpProblem::new(Code::TooSoon, format!("Try again at {at} or later.")).with("retry_at", at.into());
+            problem.more.retry_at = Some(moment);
+            problem
+        }
+        None => HttpProblem::new(Code::TooOften, "This hold has reached its maximum duration."),
+    }
+}
+
+fn seats_unavailable(
+    conflicts: &[(boxoffice_ledger::model::plan::SeatIndex, boxoffice_ledger::states::SeatState)],
+    areas: &[(boxoffice_ledger::model::plan::AreaIndex, u32)],
+    alternatives: &[Vec<boxoffice_ledger::model::plan::SeatIndex>],
+    offer: Option<&PriceList>,
+) -> HttpProblem {
+    let conflicts: Vec<Value> = conflicts
+        .iter()
+        .map(|&(seat, state)| {
+            let mut value = json::seat_value(seat, offer);
+            value["state"] = json::seat_state(state).into();
+            value
+        })
+        .collect();
+    let areas: Vec<Value> = areas.iter().map(|&(area, free)| json::area_value(area, offer, "available", free)).collect();
+    let taken = conflicts.iter().map(|seat| format!("Seat {} is {}.", label(seat, "seat"), seat["state"].as_str().unwrap_or("taken")));
+    let short = areas.iter().map(|area| format!("Area {} has only {} available.", label(area, "area"), area["available"]));
+    let detail = detail_of(taken.chain(short));
+    let alternatives: Vec<Value> = alternatives
+        .iter()
+        .map(|seats| {
+            let labels: Vec<Value> = seats.iter().map(|&seat| json::seat_value(seat, offer)).collect();
+            let mut value = json!({"seats": labels});
+            if let Some((offer, total)) = offer.and_then(|offer| Some((offer, offer.total(seats)?))) {
+                value["total"] = json::money_value(total, offer.currency);
+            }
+            value
+        })
+        .collect();
+    let problem = HttpProblem::new(Code::SeatUnavailable, detail).with("conflicts", conflicts.into());
+    let problem = if areas.is_empty() { problem } else { problem.with("areas", areas.into()) };
+    problem.with("alternatives", alternatives.into())
+}
+
+/// The label of a seat or an area in a problem, or its index if the seating plan is not known.
+fn label(place: &Value, member: &str) -> String {
+    place[member].as_str().map_or_else(|| format!("#{}", place["index"]), str::to_owned)
+}
+
+/// Joins the first sentences about seats and areas, and counts the others.
+fn detail_of(mut sentences: impl Iterator<Item = String>) -> String {
+    let named = sentences.by_ref().take(NAMED_MAX).collect::<Vec<_>>().join(" ");
+    match sentences.count() {
+        0 => named,
+        more => format!("{named} And {more} more."),
+    }
+}

@@ -1,0 +1,444 @@
+//! Rate limits for clients, and limits for requests and sockets in progress. Requests over a limit are refused at once.
+
+pub mod client_address;
+pub mod connections;
+pub mod visitor;
+
+use std::collections::HashMap;
+use std::net::IpAddr;
+use std::num::NonZeroU32;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use axum::http::{HeaderName, HeaderValue};
+use boxoffice_ledger::ids::UserId;
+use governor::clock::{Clock, DefaultClock};
+use governor::{DefaultKeyedRateLimiter, Quota};
+use parking_lot::Mutex;
+
+use crate::config::{ApiConfig, Network, Rate};
+use crate::http::check::mailbox;
+use crate::http::error::{Code, HttpProblem};
+use connections::{Share, Shares, household};
+use tokio::sync::{OwnedSemaphorePermit, Semaphore, SemaphorePermit};
+
+/// All limits for incoming requests.
+pub struct Limits {
+    clock: DefaultClock,
+    exempt: Vec<Network>,
+    proxies: Vec<Network>,
+    address: Bucket<IpAddr>,
+    light: Bucket<IpAddr>,
+    user: Bucket<UserId>,
+    login_source: Bucket<Source>,
+    login_account: Bucket<(u64, Source)>,
+    guest_address: Bucket<IpAddr>,
+    mail: Bucket<u64>,
+    mail_day: Bucket<u64>,
+    wrong_promo: Failures,
+    requests: Semaphore,
+    sockets: Arc<Semaphore>,
+    sockets_max: usize,
+    socket_shares: Arc<Shares>,
+    log_in_shares: Arc<Shares>,
+}
+
+struct Bucket<K: Clone + Eq + std::hash::Hash> {
+    policy: Policy,
+    limiter: DefaultKeyedRateLimiter<K>,
+}
+
+impl<K: Clone + Eq + std::hash::Hash> Bucket<K> {
+    fn new(name: &'static str, rate: Rate) -> Self {
+        let quota = Quota::per_minute(at_least_one(rate.per_minute)).allow_burst(at_least_one(rate.burst));
+        Self { policy: Policy { name, count: rate.per_minute, seconds: 60 }, limiter: DefaultKeyedRateLimiter::keyed(quota) }
+    }
+
+    /// One an hour in the long run, and `burst` at the same time.
+    fn hourly(name: &'static str, burst: u32) -> Self {
+        let quota = Quota::per_hour(NonZeroU32::MIN).allow_burst(at_least_one(burst));
+        Self { policy: Policy { name, count: 1, seconds: 3600 }, limiter: DefaultKeyedRateLimiter::keyed(quota) }
+    }
+
+    fn take(&self, key: &K, clock: &DefaultClock) -> Result<(), HttpProblem> {
+        self.limiter.check_key(key).map_err(|until| self.policy.exceeded(until.wait_time_from(clock.now())))
+    }
+
+    fn remove_idle(&self) {
+        self.limiter.retain_recent();
+        self.limiter.shrink_to_fit();
+    }
+}
+
+fn at_least_one(number: u32) -> NonZeroU32 {
+    NonZeroU32::new(number).unwrap_or(NonZeroU32::MIN)
+}
+
+/// A rate limit as clients see it: this many requests in this many seconds.
+struct Policy {
+    name: &'static str,
+    count: u32,
+    seconds: u32,
+}
+
+impl Policy {
+    /// 429 with the time to wait.
+    fn exceeded(&self, wait: Duration) -> HttpProblem {
+        let Self { name, count, seconds } = self;
+        let policy = format!("\"{name}\";q={count};w={seconds}");
+        let state = format!("\"{name}\";r=0;t={}", wait.as_secs().max(1));
+        let mut problem =
+            HttpProblem::new(Code::RateLimited, format!("Too many requests (rate limit {name}). Retry in {} s.", wait.as_secs().max(1)))
+                .after_ms(u64::try_from(wait.as_millis()).unwrap_or(u64::MAX));
+        for (header, value) in [("ratelimit-policy", policy), ("ratelimit", state)] {
+            if let Ok(value) = HeaderValue::try_from(value) {
+                problem = problem.header(HeaderName::from_static(header), value);
+            }
+        }
+        problem
+    }
+}
+
+/// Limits failures. An address with too many must wait before it tries again, whether or not it would succeed. Successes do not count.
+struct Failures {
+    policy: Policy,
+    /// The time until a failure is forgotten; they are forgotten one after the other.
+    each: Duration,
+    burst: u32,
+    /// When all failures of an address are forgotten.
+    until: Mutex<HashMap<IpAddr, Instant>>,
+}
+
+impl Failures {
+    fn new(name: &'static str, rate: Rate) -> Self {
+        let each = Duration::from_secs(60) / at_least_one(rate.per_minute).get();
+        Self { policy: Policy { name, count: rate.per_minute, seconds: 60 }, each, burst: rate.burst.max(1), until: Mutex::default() }
+    }
+
+    fn check(&self, address: IpAddr) -> Result<(), HttpProblem> {
+        let until = self.until.lock().get(&address).copied();
+        let allowed = Instant::now() + self.each * (self.burst - 1);
+        match until {
+            Some(until) if until > allowed => Err(self.policy.exceeded(until - allowed)),
+            _ => Ok(()),
+        }
+    }
+
+    fn add(&self, address: IpAddr) {
+        let now = Instant::now();
+        let mut all = self.until.lock();
+        let until = all.entry(address).or_insert(now);
+        *until = (*until).max(now) + self.each;
+    }
+
+    fn remove_idle(&self) {
+        let now = Instant::now();
+        self.until.lock().retain(|_, until| *until > now);
+    }
+}
+
+impl Limits {
+    /// The limits of a configuration.
+    pub fn new(config: &ApiConfig) -> Self {
+        let Rate { per_minute, burst } = config.limits.address;
+        let light = Rate { per_minute: per_minute.saturating_mul(LIGHT), burst: burst.saturating_mul(LIGHT) };
+        Self {
+            clock: DefaultClock::default(),
+            exempt: config.exempt.clone(),
+            proxies: config.proxies.clone(),
+            address: Bucket::new("address", config.limits.address),
+            light: Bucket::new("light", light),
+            user: Bucket::new("user", config.limits.user),
+            login_source: Bucket::new("login_address", config.limits.login_address),
+            login_account: Bucket::new("login_account", config.limits.login_account),
+            guest_address: Bucket::new("guest", config.limits.guest_address),
+            mail: Bucket::new("mail", config.limits.mail),
+            mail_day: Bucket::hourly("mail_day", MAILS_PER_DAY),
+            wrong_promo: Failures::new("promo", config.limits.wrong_promo),
+            requests: Semaphore::new(config.requests_max),
+            sockets: Arc::new(Semaphore::new(config.sockets_max)),
+            sockets_max: config.sockets_max,
+            socket_shares: Shares::new(SOCKETS_PER_ADDRESS),
+            log_in_shares: Shares::new(LOG_INS_PER_ADDRESS),
+        }
+    }
+
+    /// Counts a request of an address.
+    ///
+    /// # Errors
+    /// 429 if the address sends too many.
+    pub fn address(&self, address: IpAddr) -> Result<(), HttpProblem> {
+        if self.trusts(address) { Ok(()) } else { self.address.take(&household(address), &self.clock) }
+    }
+
+    /// Counts a request that costs little: a health check, a file of the page, or an unknown path. These have a separate, wider limit, so
+    /// that a client above the usual one still gets its health checks served.
+    ///
+    /// # Errors
+    /// 429 if the address sends too many.
+    pub fn light(&self, address: IpAddr) -> Result<(), HttpProblem> {
+        if self.trusts(address) { Ok(()) } else { self.light.take(&household(address), &self.clock) }
+    }
+
+    /// Counts a request of an account.
+    ///
+    /// # Errors
+    /// 429 if the account sends too many.
+    pub fn user(&self, user: UserId) -> Result<(), HttpProblem> {
+        self.user.take(&user, &self.clock)
+    }
+
+    /// Counts a login or registration for its address, or for its account if the browser is a known device. Other clients at the same
+    /// address do not affect a known device.
+    ///
+    /// # Errors
+    /// 429 if there are too many.
+    pub fn login(&self, device: Option<UserId>, address: IpAddr) -> Result<(), HttpProblem> {
+        if device.is_none() && self.trusts(address) {
+            return Ok(());
+        }
+        self.login_source.take(&Source::of(device, address), &self.clock)
+    }
+
+    /// Counts a login to an account, whether or not the account exists. `account` is its normalised e-mail, or another name for it. The
+    /// ledger counts the logins from all addresses together.
+    ///
+    /// # Errors
+    /// 429 if there are too many.
+    pub fn login_account(&self, account: &str, device: Option<UserId>, address: IpAddr) -> Result<(), HttpProblem> {
+        self.login_account.take(&(hash(account), Source::of(device, address)), &self.clock)
+    }
+
+    /// Counts a new guest for the client's address.
+    ///
+    /// # Errors
+    /// 429 if there are too many.
+    pub fn guest(&self, address: IpAddr) -> Result<(), HttpProblem> {
+        if self.trusts(address) { Ok(()) } else { self.guest_address.take(&household(address), &self.clock) }
+    }
+
+    /// Counts an e-mail to an address, whether or not the address has an account.
+    ///
+    /// # Errors
+    /// 429 if too many were sent to it.
+    pub fn mail(&self, email: &str) -> Result<(), HttpProblem> {
+        self.mail.take(&hash(email), &self.clock)
+    }
+
+    /// Counts an e-mail that a client at `from` causes to `to`, who may be another person. Each client address has its own limit, so that
+    /// strangers cannot use up the limit of the person whom the e-mails are for.
+    ///
+    /// # Errors
+    /// 429 if this address caused too many, in a short time or within a day.
+    pub fn mail_for(&self, purpose: &str, to: &str, from: IpAddr) -> Result<(), HttpProblem> {
+        let key = format!("{purpose} {} {}", mailbox(to), household(from));
+        self.mail(&key)?;
+        self.mail_day.take(&hash(&key), &self.clock)
+    }
+
+    /// Checks that an address may try a promo code. After too many wrong ones it must wait, even with a valid code, so that guessing is
+    /// slow. Accounts do not matter: anyone can have many.
+    ///
+    /// # Errors
+    /// 429 if the address tried too many wrong codes.
+    pub fn promo(&self, address: IpAddr) -> Result<(), HttpProblem> {
+        if self.trusts(address) { Ok(()) } else { self.wrong_promo.check(household(address)) }
+    }
+
+    /// Counts a wrong promo code.
+    pub fn wrong_promo(&self, address: IpAddr) {
+        self.wrong_promo.add(household(address));
+    }
+
+    /// Admits one more request for as long as the permit is held.
+    ///
+    /// # Errors
+    /// 503 if too many are in progress.
+    pub fn request(&self) -> Result<SemaphorePermit<'_>, HttpProblem> {
+        let full = |_| HttpProblem::new(Code::Overloaded, "This node has too many requests in progress.").after_ms(1_000);
+        self.requests.try_acquire().map_err(full)
+    }
+
+    /// Admits one more request that may hash a password, for as long as the share is held. The threads that hash passwords work in the
+    /// order of the requests, so an address can delay others only by its share, regardless of its number of accounts and known devices.
+    ///
+    /// # Errors
+    /// 503 if too many of this address are in progress.
+    pub fn log_in_share(&self, address: IpAddr) -> Result<Option<Share>, HttpProblem> {
+        if self.trusts(address) {
+            return Ok(None);
+        }
+        let share = self.log_in_shares.take(household(address));
+        let full = || HttpProblem::new(Code::Overloaded, "Too many log-ins from your address are in progress.").after_ms(1_000);
+        share.map(Some).ok_or_else(full)
+    }
+
+    /// Admits one more live socket of an address for as long as the permit is held.
+    ///
+    /// # Errors
+    /// 503 if too many are open, in total or for this address.
+    pub fn socket(&self, address: IpAddr) -> Result<SocketPermit, HttpProblem> {
+        let full = |detail| HttpProblem::new(Code::Overloaded, detail).after_ms(5_000);
+        let share = self.socket_shares.take(household(address));
+        if share.is_none() && !self.trusts(address) {
+            return Err(full("Too many live connections from your address are open."));
+        }
+        let permit = Arc::clone(&self.sockets).try_acquire_owned().map_err(|_| full("Too many live connections are open on this node."))?;
+        Ok(SocketPermit { _permit: permit, _share: share })
+    }
+
+    /// Number of open live sockets.
+    pub fn sockets_open(&self) -> usize {
+        self.sockets_max.saturating_sub(self.sockets.available_permits())
+    }
+
+    /// Removes the counters of clients that have sent nothing for a while.
+    pub fn remove_idle(&self) {
+        self.address.remove_idle();
+        self.light.remove_idle();
+        self.user.remove_idle();
+        self.login_source.remove_idle();
+        self.login_account.remove_idle();
+        self.guest_address.remove_idle();
+        self.mail.remove_idle();
+        self.mail_day.remove_idle();
+        self.wrong_promo.remove_idle();
+    }
+
+    /// Whether an address is exempt from per-address limits.
+    pub fn trusts(&self, address: IpAddr) -> bool {
+        self.exempt.iter().any(|network| network.contains(address)) || self.is_proxy(address)
+    }
+
+    /// Whether an address is one of our proxies.
+    pub fn is_proxy(&self, address: IpAddr) -> bool {
+        self.proxies.iter().any(|network| network.contains(address))
+    }
+}
+
+/// Most live sockets of one address.
+const SOCKETS_PER_ADDRESS: u32 = 64;
+
+/// Most log-ins, registrations and similar requests of one address in progress.
+const LOG_INS_PER_ADDRESS: u32 = 16;
+
+/// How many times more light requests than others an address may send.
+const LIGHT: u32 = 10;
+
+/// Most e-mails for the same purpose and recipient that one address causes in a day, after a quiet day.
+const MAILS_PER_DAY: u32 = 24;
+
+/// How often [`Limits::tidy`] should run.
+pub const TIDY_EVERY: Duration = Duration::from_secs(60);
+
+/// The source of a login.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+enum Source {
+    Address(IpAddr),
+    /// All devices of one account. They count together because anyone can get more of them by logging in to their own account.
+    Device(UserId),
+}
+
+impl Source {
+    fn of(device: Option<UserId>, address: IpAddr) -> Self {
+        device.map_or_else(|| Self::Address(household(address)), Self::Device)
+    }
+}
+
+fn hash(text: &str) -> u64 {
+    let mut key = [0_u8; 8];
+    key.copy_from_slice(&blake3::hash(text.as_bytes()).as_bytes()[..8]);
+    u64::from_le_bytes(key)
+}
+
+/// Held while a live socket is open.
+pub struct SocketPermit {
+    _permit: OwnedSemaphorePermit,
+    _share: Option<Share>,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_burst_passes_and_then_it_is_429() {
+        let mut config = ApiConfig::new("c", [0; 32]);
+        config.limits.address = Rate { per_minute: 1, burst: 3 };
+        config.exempt = vec![Network::parse("10.0.0.0/8").unwrap()];
+        let limits = Limits::new(&config);
+        let (stranger, friend) = ("9.9.9.9".parse().unwrap(), "10.1.1.1".parse().unwrap());
+        for _ in 0..3 {
+            limits.address(stranger).unwrap();
+        }
+        let problem = limits.address(stranger).unwrap_err();
+        assert_eq!(problem.code, Code::RateLimited);
+        assert!(problem.more.retry_after_ms.unwrap() > 30_000);
+        assert!(problem.more.headers.iter().any(|(name, value)| name == "ratelimit-policy" && value == "\"address\";q=1;w=60"));
+        assert!((0..100).all(|_| limits.address(friend).is_ok()));
+        limits.address("9.9.9.8".parse().unwrap()).unwrap();
+    }
+
+    #[test]
+    fn strangers_do_not_use_up_the_e_mails_of_an_address() {
+        let limits = Limits::new(&ApiConfig::new("c", [0; 32]));
+        let (stranger, owner) = ("192.0.2.1".parse().unwrap(), "192.0.2.2".parse().unwrap());
+        assert!((0..9).any(|_| limits.mail_for("confirm", "ada@b", stranger).is_err()));
+        limits.mail_for("confirm", "ada@b", owner).unwrap();
+    }
+
+    #[test]
+    fn one_address_causes_few_e_mails_a_day_to_the_same_person() {
+        let mut config = ApiConfig::new("c", [0; 32]);
+        config.limits.mail = Rate { per_minute: 1_000_000, burst: 1_000 };
+        let limits = Limits::new(&config);
+        let (stranger, owner) = ("192.0.2.1".parse().unwrap(), "192.0.2.2".parse().unwrap());
+        assert_eq!((0..200).filter(|_| limits.mail_for("reset", "ada@b", stranger).is_ok()).count(), 24);
+        limits.mail_for("reset", "ada@b", owner).unwrap();
+        limits.mail_for("reset", "bob@b", stranger).unwrap();
+        assert!(limits.mail_for("reset", "ada+25@b", stranger).is_err(), "it is the same mailbox");
+    }
+
+    /// One machine registers accounts to collect device cookies, each with its own limit of log-ins.
+    #[test]
+    fn many_devices_of_one_address_have_one_share_of_the_log_ins_in_progress() {
+        let limits = Limits::new(&ApiConfig::new("c", [0; 32]));
+        let (attacker, other) = ("192.0.2.1".parse().unwrap(), "192.0.2.2".parse().unwrap());
+        assert!((0..1_000).all(|device| limits.login(Some(UserId(device)), attacker).is_ok()));
+        let mut shares: Vec<_> = (0..1_000).filter_map(|_| limits.log_in_share(attacker).ok()).collect();
+        assert_eq!(shares.len(), 16);
+        assert!(limits.log_in_share(other).is_ok());
+        shares.pop();
+        assert!(limits.log_in_share(attacker).is_ok(), "as soon as one is done");
+    }
+
+    #[test]
+    fn failures_are_forgotten_one_after_the_other() {
+        let failures = Failures::new("promo", Rate { per_minute: 1, burst: 3 });
+        let address = "192.0.2.1".parse().unwrap();
+        for _ in 0..3 {
+            failures.check(address).unwrap();
+            failures.add(address);
+        }
+        let wait = failures.check(address).unwrap_err().more.retry_after_ms.unwrap();
+        assert!((50_000..=60_000).contains(&wait), "{wait}");
+        failures.add(address);
+        assert!(failures.check(address).unwrap_err().more.retry_after_ms > Some(wait), "each concurrent guess adds to the wait");
+        failures.check("192.0.2.2".parse().unwrap()).unwrap();
+        failures.remove_idle();
+        assert_eq!(failures.until.lock().len(), 1);
+    }
+
+    #[test]
+    fn a_known_device_does_not_wait_for_its_neighbours() {
+        let mut config = ApiConfig::new("c", [0; 32]);
+        config.limits.login_address = Rate { per_minute: 1, burst: 3 };
+        config.limits.login_account = Rate { per_minute: 1, burst: 2 };
+        let limits = Limits::new(&config);
+        let home: IpAddr = "192.0.2.1".parse().unwrap();
+        assert_eq!((0..9).filter(|_| limits.login(None, home).is_ok()).count(), 3);
+        assert_eq!((0..9).filter(|_| limits.login_account("ada@b", None, home).is_ok()).count(), 2);
+        limits.login(Some(UserId(7)), home).unwrap();
+        limits.login_account("ada@b", Some(UserId(7)), home).unwrap();
+    }
+}

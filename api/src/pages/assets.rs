@@ -1,0 +1,180 @@
+//! The files of the shop: scripts, styles, fonts and texts. They are embedded in the binary, and served under `/static/{build}/`.
+//!
+//! The build is a hash of all files, so browsers can cache them permanently. During an upgrade, a node may be asked for a file of another
+//! build. It sends its own, and forbids caching it. A debug build reads the files from disk, and follows changes within a second.
+
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use axum::http::{HeaderValue, header};
+use axum::response::Response;
+use parking_lot::Mutex;
+use rust_embed::RustEmbed;
+use serde_json::json;
+
+use crate::endpoint::response::with_media_type;
+use crate::http::headers;
+
+/// The service worker. It is served at the root, because it controls only the pages below its own path.
+const WORKER: &str = "sw.js";
+/// How long a debug build keeps the files that it has read.
+const DEBUG_TTL: Duration = Duration::from_secs(1);
+
+#[derive(RustEmbed)]
+#[folder = "page/"]
+struct Folder;
+
+/// All files of this binary.
+pub struct Assets {
+    build: String,
+    files: BTreeMap<String, Asset>,
+    read_at: Instant,
+}
+
+struct Asset {
+    media_type: &'static str,
+    bytes: bytes::Bytes,
+    /// For a script, the paths of the modules that it imports statically.
+    imports: Vec<String>,
+}
+
+impl Assets {
+    pub fn current() -> Arc<Self> {
+        static CURRENT: Mutex<Option<Arc<Assets>>> = Mutex::new(None);
+        let mut current = CURRENT.lock();
+        current.take_if(|assets| cfg!(debug_assertions) && assets.read_at.elapsed() > DEBUG_TTL);
+        Arc::clone(current.get_or_insert_with(|| Arc::new(Self::read())))
+    }
+
+    fn read() -> Self {
+        let read = |path: Cow<'static, str>| {
+            let media_type = media_type(&path)?;
+            let bytes: bytes::Bytes = match Folder::get(&path)?.data {
+                Cow::Borrowed(embedded) => embedded.into(),
+                Cow::Owned(from_disk) => from_disk.into(),
+            };
+            let imports = if path.ends_with(".js") { imports(&path, &String::from_utf8_lossy(&bytes)) } else { Vec::new() };
+            Some((path.into_owned(), Asset { media_type, bytes, imports }))
+        };
+        let files: BTreeMap<String, Asset> = Folder::iter().filter_map(read).collect();
+        let mut hasher = blake3::Hasher::new();
+        for (path, file) in &files {
+            hasher.update(path.as_bytes()).update(&(file.bytes.len() as u64).to_le_bytes()).update(&file.bytes);
+        }
+        Self { build: hasher.finalize().to_hex()[..12].to_owned(), files, read_at: Instant::now() }
+    }
+
+    /// The URL of a file.
+    pub fn url(&self, path: &str) -> String {
+        format!("/static/{}/{path}", self.build)
+    }
+
+    /// The URLs of the fonts that every page needs. Those that end in `-ext` have rarer letters, and are loaded on demand.
+    pub fn fonts(&self) -> Vec<String> {
+        self.files.keys().filter(|path| path.ends_with(".woff2") && !path.ends_with("-ext.woff2")).map(|path| self.url(path)).collect()
+    }
+
+    /// The URLs of these modules, and of all that they import. Without this list, a browser needs a round trip for each level of imports.
+    pub fn modules(&self, roots: &[&str]) -> Vec<String> {
+        let (mut found, mut pending) = (BTreeSet::new(), roots.to_vec());
+        while let Some(path) = pending.pop() {
+            if let Some(file) = self.files.get(path).filter(|_| found.insert(path)) {
+                pending.extend(file.imports.iter().map(String::as_str));
+            }
+        }
+        found.into_iter().map(|path| self.url(path)).collect()
+    }
+
+    /// The response to a GET of this path, if a file is there.
+    pub fn response(&self, path: &str) -> Option<Response> {
+        let (mut response, caching) = if path.strip_prefix('/') == Some(WORKER) {
+            (self.worker()?, headers::REVALIDATE)
+        } else {
+            let (build, path) = path.strip_prefix("/static/")?.split_once('/')?;
+            let file = self.files.get(path)?;
+            let caching = if build == self.build { headers::CACHE_FOREVER } else { HeaderValue::from_static("no-store") };
+            (with_media_type(file.media_type, file.bytes.clone()), caching)
+        };
+        response.headers_mut().insert(header::CACHE_CONTROL, caching);
+        headers::set_etag(response.headers_mut(), &self.build);
+        Some(response)
+    }
+
+    /// The service worker, after a line with the files that it caches. So it changes with every build, and browsers install it again.
+    fn worker(&self) -> Option<Response> {
+        let script = self.files.get(WORKER)?;
+        let files: Vec<String> = self.files.keys().filter(|path| *path != WORKER).map(|path| self.url(path)).collect();
+        let line = format!("self.BUILD = {};\n", json!({"id": self.build, "files": files}));
+        Some(with_media_type(script.media_type, [line.as_bytes(), &script.bytes].concat()))
+    }
+}
+
+/// The media type of a file; `None` for those that are not served: tests, type declarations, settings of tools, and documents.
+fn media_type(path: &str) -> Option<&'static str> {
+    if path.starts_with("test/") || path.contains("node_modules/") {
+        return None;
+    }
+    Some(match path.rsplit_once('.')?.1 {
+        "css" => "text/css; charset=utf-8",
+        "js" => "text/javascript; charset=utf-8",
+        "ftl" | "txt" => "text/plain; charset=utf-8",
+        "svg" => "image/svg+xml",
+        "png" => "image/png",
+        "jpg" => "image/jpeg",
+        "webp" => "image/webp",
+        "woff2" => "font/woff2",
+        "webmanifest" => "application/manifest+json",
+        _ => return None,
+    })
+}
+
+/// The paths of the modules that the script at `path` imports statically: relative paths in double quotes after `from` or `import`, outside
+/// of comments. An import that this misses is only loaded later.
+fn imports(path: &str, script: &str) -> Vec<String> {
+    let code = script.lines().map(str::trim_start).filter(|line| !["//", "/**", "*"].iter().any(|start| line.starts_with(start)));
+    let in_line = |line: &str| -> Vec<String> {
+        let follows_keyword = |at: &usize| ["from", "import"].iter().any(|keyword| line[..*at].trim_end().ends_with(keyword));
+        let starts = line.match_indices("\".").map(|(at, _)| at).filter(follows_keyword);
+        starts.filter_map(|at| Some(resolve(path, line[at + 1..].split_once('"')?.0))).collect()
+    };
+    code.flat_map(in_line).collect()
+}
+
+/// The path of a file that the file at `path` refers to.
+fn resolve(path: &str, relative: &str) -> String {
+    let mut segments: Vec<&str> = path.split('/').collect();
+    segments.pop();
+    for segment in relative.split('/') {
+        match segment {
+            "." => {}
+            ".." => segments.truncate(segments.len().saturating_sub(1)),
+            name => segments.push(name),
+        }
+    }
+    segments.join("/")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn static_imports_are_found_also_in_minified_code() {
+        let script = r#"import {
+              a,
+            } from "../api.js";
+            /** @import { B } from "./types.js" */
+            import{c}from"./c.js";import"./d/e.js";const later = import("./later.js"), name = "./name.js";"#;
+        assert_eq!(imports("views/home.js", script), ["api.js", "views/c.js", "views/d/e.js"]);
+    }
+
+    #[test]
+    fn every_import_of_the_shop_is_served() {
+        let assets = Assets::current();
+        for (path, file) in &assets.files {
+            file.imports.iter().for_each(|import| assert!(assets.files.contains_key(import), "{path} imports {import}"));
+        }
+    }
+}

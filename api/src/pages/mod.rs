@@ -1,0 +1,12 @@
+//! What browsers load most: the web application, posters, and the cached pages of events and queues.
+
+pub(crate) mod assets;
+pub(crate) mod calendar;
+pub(crate) mod content_policy;
+pub(crate) mod event_version;
+pub(crate) mod page_cache;
+pub(crate) mod page_response;
+pub mod palette;
+pub(crate) mod poster;
+pub(crate) mod queue_page;
+pub(crate) mod shop;

@@ -1,0 +1,152 @@
+//! The URLs of the shop, the console and the gate. One template serves all of them: it names the page's scripts, and has its first
+//! data and its link preview. The scripts in `page/` draw the rest. A page is the same for all visitors, so caches can serve it.
+
+use askama::Template;
+use axum::http::{HeaderMap, StatusCode, header};
+use axum::response::Response;
+use boxoffice_cluster_config::site::Site;
+use boxoffice_ledger::ids::EventId;
+use serde::Serialize;
+
+use super::assets::Assets;
+use super::page_cache::PageKind;
+use super::page_response;
+use crate::backend::{Context, EventView};
+use crate::endpoint::response::with_media_type;
+use crate::http::compression::Coding;
+use crate::http::headers;
+use crate::http::json::Expand;
+use crate::route::catalog::events::{EventOut, rendered};
+use crate::route::catalog::linked_data;
+use crate::state::AppState;
+
+/// The longest part of a description in a link preview, in characters.
+const SUMMARY_CHARS_MAX: usize = 200;
+
+/// A URL of the shop.
+#[derive(Clone, Copy)]
+pub struct Page<'a> {
+    /// The name of its module in `page/views/`.
+    view: &'static str,
+    /// The id of the event that it shows, as it was written.
+    event: Option<&'a str>,
+}
+
+impl<'a> Page<'a> {
+    pub fn at(path: &'a str) -> Option<Self> {
+        let segments: Vec<&str> = path.strip_prefix('/')?.splitn(4, '/').collect();
+        let (view, event) = match *segments.as_slice() {
+            [""] => ("home", None),
+            ["search"] => ("search", None),
+            ["e", event] => ("event", Some(event)),
+            ["e", event, "seats"] => ("seats", Some(event)),
+            ["checkout", _, _] => ("checkout", None),
+            ["tickets"] | ["tickets", _] => ("tickets", None),
+            ["login"] => ("login", None),
+            ["account"] => ("account", None),
+            ["console", ..] => ("console", None),
+            ["gate"] => ("gate", None),
+            _ => return None,
+        };
+        Some(Self { view, event })
+    }
+
+    /// If the event cannot be read, the response has the status of that problem, and is the page without the event. Its script says why.
+    pub async fn respond(self, app: &AppState, cx: Context, request: &HeaderMap) -> Response {
+        let mut response = match self.event.map(str::parse) {
+            None => self.without_event(app, StatusCode::OK),
+            Some(Err(_)) => self.without_event(app, StatusCode::NOT_FOUND),
+            Some(Ok(event)) => self.with_event(app, cx, event, Coding::accepted(request)).await,
+        };
+        let policy = if self.view == "checkout" { &app.policies.checkout } else { &app.policies.strict };
+        response.headers_mut().insert(header::CONTENT_SECURITY_POLICY, policy.clone());
+        response
+    }
+
+    async fn with_event(self, app: &AppState, cx: Context, event: EventId, coding: Coding) -> Response {
+        let render = async |cx| {
+            let found = app.backend.event(cx, None, event).await?;
+            Ok(rendered(&found, self.html(app, Some(&found.value)).into_bytes()))
+        };
+        page_response::cached(app, cx, coding, event, PageKind::Shop(self.view), render).await.unwrap_or_else(|problem| {
+            self.without_event(app, StatusCode::from_u16(problem.code.entry().status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR))
+        })
+    }
+
+    fn without_event(self, app: &AppState, status: StatusCode) -> Response {
+        let html = self.html(app, None);
+        let version = headers::content_version(html.as_bytes());
+        let mut response = with_media_type("text/html; charset=utf-8", html);
+        *response.status_mut() = status;
+        if status == StatusCode::OK {
+            response.headers_mut().insert(header::CACHE_CONTROL, headers::REVALIDATE);
+            headers::set_etag(response.headers_mut(), version);
+        }
+        response
+    }
+
+    fn html(self, app: &AppState, event: Option<&EventView>) -> String {
+        let (assets, config) = (Assets::current(), &app.config);
+        let expand = Expand { venue: true, performers: true, event: false };
+        let document = Document {
+            site: &config.site.name,
+            assets: &assets,
+            modules: assets.modules(&["app.js", &format!("views/{}.js", self.view)]),
+            data: script_json(&FirstData { site: &config.site, event: event.map(|event| EventOut::new(event, expand)) }),
+            event: event.map(|event| Preview::new(event, &config.public_url)),
+        };
+        document.to_string()
+    }
+}
+
+#[derive(Template)]
+#[template(path = "page.html")]
+struct Document<'a> {
+    site: &'a str,
+    assets: &'a Assets,
+    modules: Vec<String>,
+    data: String,
+    event: Option<Preview<'a>>,
+}
+
+#[derive(Serialize)]
+struct FirstData<'a> {
+    site: &'a Site,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    event: Option<EventOut<'a>>,
+}
+
+/// What search engines and messengers show of an event.
+struct Preview<'a> {
+    name: &'a str,
+    summary: String,
+    url: String,
+    image: String,
+    linked_data: String,
+}
+
+impl<'a> Preview<'a> {
+    fn new(view: &'a EventView, base: &str) -> Self {
+        let (event, venue) = (&view.event, &view.venue);
+        let zone = jiff::tz::TimeZone::get(&venue.time_zone).unwrap_or(jiff::tz::TimeZone::UTC);
+        let start = i64::try_from(event.starts_at.0).ok().and_then(|us| jiff::Timestamp::from_microsecond(us).ok()).unwrap_or_default();
+        let start = if event.is_undated { "Postponed".into() } else { start.to_zoned(zone).strftime("%a %-d %b %Y, %H:%M").to_string() };
+        let place = if venue.city.is_empty() { venue.name.clone() } else { format!("{}, {}", venue.name, venue.city) };
+        let mut description = event.description.split_whitespace().collect::<Vec<_>>().join(" ");
+        if let Some((end, _)) = description.char_indices().nth(SUMMARY_CHARS_MAX) {
+            description.replace_range(end.., "\u{2026}");
+        }
+        Self {
+            name: &event.name,
+            summary: format!("{start}, {place}. {description}").trim_end().to_owned(),
+            url: format!("{base}/e/{}", event.id),
+            image: linked_data::preview_url(view, base),
+            linked_data: script_json(&linked_data::document(view, base)),
+        }
+    }
+}
+
+/// JSON for a `<script>` element. Without `<`, no text in it can end the element.
+fn script_json(value: &impl Serialize) -> String {
+    serde_json::to_string(value).unwrap_or_default().replace('<', "\\u003c")
+}

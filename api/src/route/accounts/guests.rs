@@ -1,0 +1,153 @@
+//! Guests: buying with an e-mail address and no password, and the links that guests get by e-mail (`docs/decisions/0010`). Responses
+//! are the same whether or not the address has an account. Only the recipient of a link learns that.
+
+use axum::extract::State;
+use axum::http::{HeaderMap, StatusCode};
+use boxoffice_ledger::limits::PERSON_NAME_CHARS_MAX;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use super::sessions::{SessionOut, session_response, visitor};
+use super::users::{check_new_password, email_field};
+use crate::backend::{Caller, Context};
+use crate::endpoint::extract::{AnonymousWrite, ClientAddress, Json};
+use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
+use crate::endpoint::{NO_SCOPE, PUBLIC, Routes, USER};
+use crate::http::check::Check;
+use crate::http::error::Code::{EmailTaken, LinkOver, NotFound, WrongState};
+use crate::state::App;
+
+pub fn routes(routes: &mut Routes) {
+    routes
+        .post("/user/guest", PUBLIC, NO_SCOPE, open)
+        .no_idempotency_key()
+        .summary("openGuest", "Open a guest session")
+        .description(
+            "Guests can hold seats, pay, and see their orders and tickets. The response is the same whether or not the e-mail address \
+             has an account.",
+        )
+        .request(json!({"email": "gus@example.com"}))
+        .response(201, "The guest session.")
+        .header("Set-Cookie", true);
+    routes
+        .post("/user/guest/open", PUBLIC, NO_SCOPE, open_link)
+        .no_idempotency_key()
+        .login_limits()
+        .summary("openGuestLink", "Open a guest session with a mailed link")
+        .request(json!({"token": "from-the-link"}))
+        .response(201, "The guest session.")
+        .header("Set-Cookie", true)
+        .problems(&[LinkOver]);
+    routes
+        .post("/user/guest/claim", PUBLIC, NO_SCOPE, claim)
+        .login_limits()
+        .summary("claimGuest", "Turn a guest into an account")
+        .description(
+            "Fails with `email_taken` if the e-mail address already has an account. In this case, move the tickets to that account.",
+        )
+        .request(json!({"token": "from-the-link", "password": "correct horse battery"}))
+        .response(204, "The account is created, and its guest sessions are ended.")
+        .header("Boxoffice-Revision", true)
+        .problems(&[LinkOver, EmailTaken]);
+    routes
+        .post("/user/guest/hand-over", USER, NO_SCOPE, hand_over)
+        .no_idempotency_key()
+        .summary("handOverGuest", "Move a guest's tickets to the caller's account")
+        .description("The caller must have the guest's e-mail address. The request can be repeated.")
+        .request(json!({"token": "from-the-link"}))
+        .response(200, "The number of moved tickets.")
+        .problems(&[LinkOver, NotFound, WrongState]);
+}
+
+async fn open(
+    State(app): State<App>,
+    cx: Context,
+    ClientAddress(from): ClientAddress,
+    headers: HeaderMap,
+    Json(body): Json<GuestBody>,
+) -> JsonResult<SessionOut<'static>> {
+    let mut check = Check::default();
+    let email = email_field(&mut check, &body.email);
+    let name = check.optional_line("/name", body.name.as_deref().unwrap_or_default(), PERSON_NAME_CHARS_MAX);
+    check.done()?;
+    app.limits.guest(from)?;
+    // Order e-mails go to this address.
+    app.limits.mail_for("guest", &email, from)?;
+    let opened = app.backend.open_guest(cx, &email, name, visitor(from, &headers)).await?;
+    Ok(session_response(&app, &opened, body.refresh)?.status(StatusCode::CREATED))
+}
+
+async fn open_link(
+    State(app): State<App>,
+    cx: Context,
+    ClientAddress(from): ClientAddress,
+    headers: HeaderMap,
+    Json(body): Json<GuestLinkBody>,
+) -> JsonResult<SessionOut<'static>> {
+    let opened = app.backend.open_guest_link(cx, &body.token, visitor(from, &headers)).await?;
+    Ok(session_response(&app, &opened, body.refresh)?.status(StatusCode::CREATED))
+}
+
+async fn claim(State(app): State<App>, write: AnonymousWrite, Json(body): Json<GuestClaimBody>) -> HttpResult<NoContent> {
+    check_new_password(&body.password)?;
+    let done = app.backend.claim_guest(write.cx, write.request(&body.token), &body.token, body.password).await?;
+    Ok(NoContent::written(&done))
+}
+
+async fn hand_over(State(app): State<App>, cx: Context, caller: Caller, Json(body): Json<HandOverBody>) -> JsonResult<HandOverOut> {
+    let tickets = app.backend.hand_over_guest(cx, caller, &body.token).await?;
+    Ok(JsonResponse::new(HandOverOut::new(tickets)))
+}
+
+/// Body of `POST /user/guest`.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct GuestBody {
+    #[schemars(email, length(max = 254))]
+    email: String,
+    #[schemars(length(max = 120))]
+    name: Option<String>,
+    /// Whether to return the refresh token in the response instead of a cookie.
+    #[serde(default)]
+    refresh: bool,
+}
+
+/// Body of `POST /user/guest/open`.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct GuestLinkBody {
+    token: String,
+    /// Whether to return the refresh token in the response instead of a cookie.
+    #[serde(default)]
+    refresh: bool,
+}
+
+/// Body of `POST /user/guest/claim`.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct GuestClaimBody {
+    token: String,
+    password: String,
+}
+
+/// Body of `POST /user/guest/hand-over`.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct HandOverBody {
+    token: String,
+}
+
+/// The result of moving a guest's tickets to an account.
+#[derive(Serialize, JsonSchema)]
+struct HandOverOut {
+    #[schemars(extend("const" = "guest_hand_over"))]
+    object: &'static str,
+    tickets: u32,
+}
+
+impl HandOverOut {
+    fn new(tickets: u32) -> Self {
+        Self { object: "guest_hand_over", tickets }
+    }
+}

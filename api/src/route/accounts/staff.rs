@@ -1,0 +1,72 @@
+//! The staff: admins list their colleagues, and give or take access by e-mail address.
+
+use axum::extract::State;
+use boxoffice_ledger::ids::UserId;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use super::users::{AccountOut, assignable_role, email_field};
+use crate::backend::{Caller, WriteContext};
+use crate::endpoint::extract::{Json, Linearizable, Paging};
+use crate::endpoint::response::{JsonResponse, JsonResult};
+use crate::endpoint::{ADMIN, NO_SCOPE, Routes};
+use crate::http::check::Check;
+use crate::http::error::Code::WrongState;
+use crate::http::json::{self, ListOut};
+use crate::state::App;
+
+pub fn routes(routes: &mut Routes) {
+    routes
+        .get("/staff", ADMIN, NO_SCOPE, list)
+        .summary("listStaff", "List the staff")
+        .response(200, "A page of the accounts with a role from `gate` up, oldest first.")
+        .read()
+        .paged();
+    routes
+        .post("/staff", ADMIN, NO_SCOPE, set_role)
+        .summary("setStaffRole", "Change the role of an account by its e-mail address")
+        .description(
+            "The role `customer` takes access away. An account gets a higher role only if its address is confirmed. Otherwise the error \
+             for `/email` has the code `no_account`, `guest` or `unconfirmed`.",
+        )
+        .request(json!({"email": "ada@example.com", "role": "coordinator"}))
+        .response(200, "The account.")
+        .written()
+        .problems(&[WrongState]);
+}
+
+async fn list(State(app): State<App>, Linearizable(cx): Linearizable, caller: Caller, paging: Paging) -> JsonResult<StaffOut<'static>> {
+    let after = paging.position(|cursor| UserId::parse(cursor).ok())?;
+    let found = app.backend.staff(cx, caller, after, paging.limit).await?;
+    let accounts = found.value.items.iter().map(|account| AccountOut::new(account, None)).collect();
+    let page = StaffOut { list: json::list(accounts, found.value.next.clone()), single_organiser: app.backend.is_single_organiser() };
+    Ok(JsonResponse::read(&found, page).next_page(&paging, found.value.next.as_deref()))
+}
+
+async fn set_role(State(app): State<App>, write: WriteContext, Json(body): Json<StaffBody>) -> JsonResult<AccountOut<'static>> {
+    let mut check = Check::default();
+    let email = email_field(&mut check, &body.email);
+    check.done()?;
+    let done = app.backend.set_staff_role(write, &email, assignable_role(&body.role)?).await?;
+    Ok(JsonResponse::written(&done, AccountOut::new(&done.value, Some(done.revision))))
+}
+
+/// Body of `POST /staff`.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct StaffBody {
+    #[schemars(email, length(max = 254))]
+    email: String,
+    #[schemars(extend("enum" = ["customer", "gate", "coordinator", "operator", "admin"]))]
+    role: String,
+}
+
+/// A page of the staff.
+#[derive(Serialize, JsonSchema)]
+struct StaffOut<'a> {
+    #[serde(flatten)]
+    list: ListOut<AccountOut<'a>>,
+    /// Whether all coordinators manage all events, venues and performers. Otherwise each manages their own.
+    single_organiser: bool,
+}

@@ -1,0 +1,393 @@
+//! Accounts: registration, password, e-mail address and role. Only registration reveals whether an address has an account
+//! (`docs/decisions/0008`).
+
+use axum::extract::State;
+use axum::http::{HeaderMap, StatusCode};
+use boxoffice_ledger::command::Role;
+use boxoffice_ledger::ids::UserId;
+use boxoffice_ledger::limits::PERSON_NAME_CHARS_MAX;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use strum::VariantNames;
+
+use super::sessions::{SessionOut, set_device, token_response};
+use crate::auth::password;
+use crate::backend::{Account, Caller, Context, NewAccount, Revision, WriteContext};
+use crate::endpoint::authenticate::{DEVICE_COOKIE, cookie};
+use crate::endpoint::extract::{AnonymousWrite, ClientAddress, Json, Linearizable, Path};
+use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent, OneOf};
+use crate::endpoint::{ADMIN, GUEST, NO_SCOPE, OPTIONAL, PUBLIC, Routes, USER};
+use crate::http::check::{Check, email};
+use crate::http::error::Code::{BadCredentials, EmailTaken, LinkOver, NotFound, VersionMismatch, WrongState};
+use crate::http::error::{Code, HttpProblem};
+use crate::http::headers;
+use crate::http::json::{LINE, Named, Text};
+use crate::state::App;
+
+pub fn routes(routes: &mut Routes) {
+    routes
+        .post("/user", PUBLIC, NO_SCOPE, register)
+        .login_limits()
+        .summary("register", "Create an account")
+        .description("Common passwords and their variants are refused with the field error `too_common`.")
+        .request(json!({"email": "ada@example.com", "name": "Ada", "password": "correct horse battery"}))
+        .response(201, "The account.")
+        .written()
+        .location()
+        .problems(&[EmailTaken]);
+    routes
+        .get("/user", GUEST, NO_SCOPE, show)
+        .summary("getUser", "Retrieve the caller's account")
+        .response(200, "The account.")
+        .read()
+        .problems(&[NotFound]);
+    routes
+        .post("/user/{id}/role", ADMIN, NO_SCOPE, set_role)
+        .summary("setRole", "Change the role of an account")
+        .request(json!({"role": "coordinator"}))
+        .response(200, "The account.")
+        .written()
+        .problems(&[WrongState]);
+    password_routes(routes);
+    email_routes(routes);
+}
+
+fn password_routes(routes: &mut Routes) {
+    routes
+        .post("/user/password", USER, NO_SCOPE, change_password)
+        .login_limits()
+        .summary("changePassword", "Change the password")
+        .description(
+            "All other access to the account ends: sessions, API keys, mailed links and unconfirmed changes of the e-mail address.",
+        )
+        .request(json!({"old_password": "correct horse battery", "password": "staple battery horse"}))
+        .response(200, "A new access token. Earlier ones can no longer make changes.")
+        .written()
+        .header("Set-Cookie", true)
+        .problems(&[BadCredentials, NotFound, VersionMismatch]);
+    routes
+        .post("/user/password/reset", PUBLIC, NO_SCOPE, request_reset)
+        .no_idempotency_key()
+        .login_limits()
+        .summary("askPasswordReset", "Request a password reset")
+        .description(
+            "Mails a link to set a new password. Guests get a link to their tickets instead. The response is the same whether or not the \
+             account exists.",
+        )
+        .request(json!({"email": "ada@example.com"}))
+        .response(202, "The link is mailed if the account exists.");
+    routes
+        .post("/user/password/reset/confirm", PUBLIC, NO_SCOPE, reset_password)
+        .login_limits()
+        .summary("resetPassword", "Set a new password with a mailed link")
+        .request(json!({"token": "from-the-link", "password": "staple battery horse"}))
+        .response(204, "The password is changed, and all sessions are ended.")
+        .header("Boxoffice-Revision", true)
+        .problems(&[LinkOver, VersionMismatch]);
+}
+
+fn email_routes(routes: &mut Routes) {
+    routes
+        .post("/user/email", GUEST, NO_SCOPE, request_email_change)
+        .no_idempotency_key()
+        .login_limits()
+        .summary("askEmailChange", "Request a change of the e-mail address")
+        .description(
+            "Mails a confirmation link to the new address. Send the current address to confirm that one. Guests have no password: they \
+             can correct a mistyped address in the session that bought the tickets.",
+        )
+        .request(json!({"email": "ada@new.example", "password": "correct horse battery"}))
+        .response(200, "The guest's address is changed, and the tickets are mailed to it.")
+        .response(202, "The confirmation link is mailed.")
+        .problems(&[BadCredentials, NotFound, WrongState]);
+    routes
+        .post("/user/email/confirm", OPTIONAL, NO_SCOPE, confirm_email)
+        .no_idempotency_key()
+        .login_limits()
+        .summary("changeEmail", "Confirm an e-mail address with a mailed link")
+        .description(
+            "Confirms the current address, or changes it to the new one. Only accounts with a confirmed address can accept offered \
+             tickets.",
+        )
+        .request(json!({"token": "from-the-link"}))
+        .response(200, "The account.")
+        .problems(&[LinkOver, EmailTaken, WrongState, NotFound]);
+    routes
+        .post("/user/email/undo", PUBLIC, NO_SCOPE, undo_email_change)
+        .login_limits()
+        .summary("undoEmailChange", "Undo a change of the e-mail address with a mailed link")
+        .description(
+            "After a change, the old address gets a link that works for a week. It restores that address, sets a new password, and ends \
+             all other access to the account. Until the link expires, no other account can get the old address.",
+        )
+        .request(json!({"token": "from-the-link", "password": "staple battery horse"}))
+        .response(204, "The account has its old address and the new password.")
+        .header("Boxoffice-Revision", true)
+        .problems(&[LinkOver]);
+}
+
+async fn register(
+    State(app): State<App>,
+    write: AnonymousWrite,
+    request: HeaderMap,
+    Json(body): Json<RegisterBody>,
+) -> JsonResult<AccountOut<'static>> {
+    let account = new_account(body.email, body.name, body.password)?;
+    let done = app.backend.register(write.cx, write.request(&account.email), account).await?;
+    let mut response = JsonResponse::written(&done, AccountOut::new(&done.value, Some(done.revision))).created("/user".into());
+    set_device(&app, response.headers_mut(), &app.backend.new_device(&done.value, cookie(&request, DEVICE_COOKIE)));
+    Ok(response)
+}
+
+async fn show(State(app): State<App>, Linearizable(cx): Linearizable, caller: Caller) -> JsonResult<AccountOut<'static>> {
+    let found = app.backend.account(cx, caller.user).await?;
+    Ok(JsonResponse::read(&found, AccountOut::new(&found.value, None)))
+}
+
+async fn set_role(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(user): Path<UserId>,
+    Json(body): Json<RoleBody>,
+) -> JsonResult<AccountOut<'static>> {
+    let done = app.backend.set_role(write, user, assignable_role(&body.role)?).await?;
+    Ok(JsonResponse::written(&done, AccountOut::new(&done.value, Some(done.revision))))
+}
+
+/// The role in the field `role`. `guest` cannot be assigned: guests are created by `POST /user/guest`, and become customers by the link in
+/// their mailbox.
+pub fn assignable_role(name: &str) -> Result<Role, HttpProblem> {
+    let role = name.parse().ok().filter(|role| *role != Role::Guest);
+    role.ok_or_else(|| HttpProblem::field("/role", "invalid", format!("must be one of {}", Role::VARIANTS[1..].join(", "))))
+}
+
+async fn change_password(
+    State(app): State<App>,
+    write: WriteContext,
+    ClientAddress(from): ClientAddress,
+    request: HeaderMap,
+    Json(body): Json<PasswordBody>,
+) -> JsonResult<SessionOut<'static>> {
+    check_new_password(&body.password)?;
+    app.limits.login_account(&write.caller.user.to_string(), None, from)?;
+    let keep = write.cx.grant.and_then(|grant| grant.session);
+    let done = app.backend.change_password(write, keep, body.old_password, body.password).await?;
+    let mut response = token_response(&app, &done.value, keep, None)?;
+    // The owner entered the password here, so the browser stays a known device.
+    set_device(&app, response.headers_mut(), &app.backend.new_device(&done.value, cookie(&request, DEVICE_COOKIE)));
+    headers::set_written(response.headers_mut(), &done);
+    Ok(response)
+}
+
+/// Responds at once, so that the time does not reveal whether the account exists.
+async fn request_reset(
+    State(app): State<App>,
+    ClientAddress(from): ClientAddress,
+    Json(body): Json<ResetBody>,
+) -> JsonResult<PasswordResetOut> {
+    let mut check = Check::default();
+    let email = email_field(&mut check, &body.email);
+    check.done()?;
+    app.limits.mail_for("reset", &email, from)?;
+    // If others have just requested links for this address, the link in those e-mails is still valid.
+    if app.limits.mail(&email).is_ok() {
+        app.backend.request_password_reset(email);
+    }
+    Ok(JsonResponse::new(PasswordResetOut::default()).status(StatusCode::ACCEPTED))
+}
+
+async fn reset_password(State(app): State<App>, write: AnonymousWrite, Json(body): Json<ResetConfirmBody>) -> HttpResult<NoContent> {
+    check_new_password(&body.password)?;
+    let done = app.backend.reset_password(write.cx, write.request(&body.token), &body.token, body.password).await?;
+    let mut response = NoContent::written(&done);
+    set_device(&app, &mut response.0, &done.value);
+    Ok(response)
+}
+
+/// Only the link's recipient learns whether a new address has an account. A guest has no password, so their address changes at once.
+async fn request_email_change(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+    ClientAddress(from): ClientAddress,
+    Json(body): Json<EmailBody>,
+) -> HttpResult<OneOf<SessionOut<'static>, EmailChangeOut<'static>>> {
+    let mut check = Check::default();
+    let email = email_field(&mut check, &body.email);
+    check.done()?;
+    app.limits.login_account(&caller.user.to_string(), None, from)?;
+    if caller.role == Role::Guest {
+        let session = cx.grant.and_then(|grant| grant.session);
+        let session = session.ok_or_else(|| HttpProblem::new(Code::WrongState, "This access token does not belong to a session."))?;
+        app.limits.mail_for("guest", &email, from)?;
+        let account = app.backend.correct_guest(cx, caller, session, &email).await?;
+        return token_response(&app, &account, Some(session), None).map(OneOf::First);
+    }
+    let Some(password) = body.password else { return Err(HttpProblem::field("/password", "missing", "missing field `password`")) };
+    // Counted apart from password reset links, so that these requests cannot block those for the same address.
+    app.limits.mail_for("confirm", &email, from)?;
+    app.backend.request_email_change(cx, caller, password, email.clone()).await?;
+    Ok(OneOf::Second(JsonResponse::new(EmailChangeOut::new(&email)).status(StatusCode::ACCEPTED)))
+}
+
+async fn confirm_email(
+    State(app): State<App>,
+    cx: Context,
+    caller: Option<Caller>,
+    Json(body): Json<EmailConfirmBody>,
+) -> JsonResult<AccountOut<'static>> {
+    let account = app.backend.change_email(cx, caller, &body.token).await?;
+    Ok(JsonResponse::new(AccountOut::new(&account, None)))
+}
+
+async fn undo_email_change(State(app): State<App>, write: AnonymousWrite, Json(body): Json<ResetConfirmBody>) -> HttpResult<NoContent> {
+    check_new_password(&body.password)?;
+    let done = app.backend.undo_email_change(write.cx, write.request(&body.token), &body.token, body.password).await?;
+    let mut response = NoContent::written(&done);
+    set_device(&app, &mut response.0, &done.value);
+    Ok(response)
+}
+
+/// Checks the fields of a new account.
+pub fn new_account(email_given: String, name: String, password: String) -> HttpResult<NewAccount> {
+    let mut check = Check::default();
+    let email = email_field(&mut check, &email_given);
+    let name = check.line("/name", &name, PERSON_NAME_CHARS_MAX);
+    if let Some(problem) = password::problem(&password, &[&name, &email]) {
+        check.add_problem(problem.pointer, problem.code, problem.detail);
+    }
+    check.done()?;
+    Ok(NewAccount { email, name, password })
+}
+
+/// Checks the field `password` of a body without a name and an e-mail address. The backend compares it with those of the account.
+pub fn check_new_password(text: &str) -> HttpResult<()> {
+    password::problem(text, &[]).map_or(Ok(()), |problem| Err(HttpProblem::invalid(&[problem])))
+}
+
+/// An e-mail address in its normal form.
+pub fn email_field(check: &mut Check, text: &str) -> String {
+    email(text).unwrap_or_else(|| {
+        check.add_problem("/email", "invalid", "must be an e-mail address of at most 254 bytes");
+        String::new()
+    })
+}
+
+/// Body of `POST /user`.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct RegisterBody {
+    #[schemars(email, length(max = 254))]
+    email: String,
+    #[schemars(length(max = PERSON_NAME_CHARS_MAX), pattern(LINE))]
+    name: String,
+    #[schemars(length(min = *password::CHARS.start(), max = *password::CHARS.end()))]
+    password: String,
+}
+
+/// Body of `POST /user/{id}/role`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct RoleBody {
+    #[schemars(extend("enum" = ["customer", "gate", "coordinator", "operator", "admin"]))]
+    role: String,
+}
+
+/// Body of `POST /user/password`.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct PasswordBody {
+    old_password: String,
+    #[schemars(length(min = *password::CHARS.start(), max = *password::CHARS.end()))]
+    password: String,
+}
+
+/// Body of `POST /user/password/reset`.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct ResetBody {
+    #[schemars(email, length(max = 254))]
+    email: String,
+}
+
+/// Body of `POST /user/password/reset/confirm` and `POST /user/email/undo`.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct ResetConfirmBody {
+    token: String,
+    #[schemars(length(min = *password::CHARS.start(), max = *password::CHARS.end()))]
+    password: String,
+}
+
+/// Body of `POST /user/email`.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct EmailBody {
+    #[schemars(email, length(max = 254))]
+    email: String,
+    /// Required unless the caller is a guest, who has no password.
+    password: Option<String>,
+}
+
+/// Body of `POST /user/email/confirm`.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct EmailConfirmBody {
+    token: String,
+}
+
+/// An account.
+#[derive(Serialize, JsonSchema)]
+pub struct AccountOut<'a> {
+    #[schemars(extend("const" = "user"))]
+    object: &'static str,
+    id: Text<UserId>,
+    email: &'a str,
+    name: &'a str,
+    role: Named<Role>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    revision: Option<Text<Revision>>,
+}
+
+impl<'a> AccountOut<'a> {
+    pub fn new(account: &'a Account, revision: Option<Revision>) -> Self {
+        Self {
+            object: "user",
+            id: Text(account.user),
+            email: &account.email,
+            name: &account.name,
+            role: Named(account.role),
+            revision: revision.map(Text),
+        }
+    }
+}
+
+/// A link to set a new password is sent, if the account exists.
+#[derive(Serialize, JsonSchema)]
+struct PasswordResetOut {
+    #[schemars(extend("const" = "password_reset"))]
+    object: &'static str,
+    #[schemars(extend("const" = "if there is an account"))]
+    mailed: &'static str,
+}
+
+impl Default for PasswordResetOut {
+    fn default() -> Self {
+        Self { object: "password_reset", mailed: "if there is an account" }
+    }
+}
+
+/// A link to confirm the new e-mail address is sent to that address.
+#[derive(Serialize, JsonSchema)]
+struct EmailChangeOut<'a> {
+    #[schemars(extend("const" = "email_change"))]
+    object: &'static str,
+    email: &'a str,
+}
+
+impl<'a> EmailChangeOut<'a> {
+    fn new(email: &'a str) -> Self {
+        Self { object: "email_change", email }
+    }
+}

@@ -1,0 +1,482 @@
+//! Holds: create, show, extend and release them, and choose their ticket types. `payment` pays them.
+
+use std::collections::HashSet;
+use std::net::IpAddr;
+
+use axum::extract::State;
+use boxoffice_ledger::command::Choice;
+use boxoffice_ledger::ids::{EventId, HoldId, OrderId, UserId};
+use boxoffice_ledger::limits::HOLD_ITEMS_MAX;
+use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex, SectionIndex};
+use boxoffice_ledger::model::promos::{self, PromoReason};
+use boxoffice_ledger::model::ticket_types::{TicketQuote, TypeNumber};
+use boxoffice_ledger::outcome::{HoldInfo, Rejection};
+use boxoffice_ledger::states::HoldState;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use super::seat_map::{AreaOut, SeatOut};
+use crate::auth::pass::Pass;
+use crate::backend::{Caller, Context, Failure, HoldInput, Progress, Revision, SaleRound, WriteContext};
+use crate::endpoint::extract::{ClientAddress, Json, Linearizable, Path};
+use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
+use crate::endpoint::{BOOK, GUEST, Routes};
+use crate::http::check::Check;
+use crate::http::error::Code::{
+    AddressLimit, AdmissionRequired, HoldEnded, HoldExpired, LimitReached, NothingFits, OrphanSeats, PaymentInProgress, PriceChanged,
+    PromoRefused, Restoring, SaleNotOn, SaleRoundChanged, SeatUnavailable, SoldOut, TooOften, TooSoon, WrongState,
+};
+use crate::http::error::HttpProblem;
+use crate::http::json::{AreaRef, MoneyOut, Named, PlacesBody, Rfc3339, SeatRef, Text, TotalBody, money};
+use crate::http::refusal::{from_failure, promo_refused};
+use crate::layout::{Layout, PriceList};
+use crate::route::queue::pass::PassHeader;
+use crate::state::{App, AppState};
+
+pub fn routes(routes: &mut Routes) {
+    create_route(routes);
+    routes
+        .get("/event/{id}/hold/{hold}", GUEST, BOOK, show)
+        .summary("getHold", "Retrieve a hold")
+        .response(200, "The hold, with the state of its payment.")
+        .read()
+        .problems(&[HoldExpired, HoldEnded]);
+    routes
+        .patch("/event/{id}/hold/{hold}", GUEST, BOOK, set_types)
+        .summary("setTicketTypes", "Choose the ticket types of a hold")
+        .description("Possible until a payment is started. Reduced types cannot be combined with a discount code.")
+        .request(json!({"ticket_types": [null, "Child"]}))
+        .response(200, "The hold, with its new total.")
+        .written()
+        .problems(&[HoldExpired, HoldEnded, PaymentInProgress, WrongState]);
+    routes
+        .delete("/event/{id}/hold/{hold}", GUEST, BOOK, release)
+        .summary("releaseHold", "Release a hold")
+        .response(204, "The hold is released, and its seats are available again.")
+        .header("Boxoffice-Revision", true)
+        .problems(&[HoldExpired, HoldEnded, PaymentInProgress, WrongState]);
+    routes
+        .post("/event/{id}/hold/{hold}/extend", GUEST, BOOK, extend)
+        .summary("extendHold", "Extend a hold")
+        .description(
+            "A hold can last at most three times its original duration. Guests, and accounts without a confirmed e-mail address, can \
+             extend it only after a payment attempt.",
+        )
+        .response(200, "The hold.")
+        .written()
+        .problems(&[HoldExpired, HoldEnded, PaymentInProgress, TooOften, TooSoon, SaleNotOn, WrongState]);
+}
+
+fn create_route(routes: &mut Routes) {
+    routes
+        .post("/event/{id}/hold", GUEST, BOOK, create)
+        .summary("createHold", "Hold seats")
+        .description(
+            "Holds all requested seats or none. List seats (by index or label) and places in areas, or request the best available seats. \
+             After 409, send a new request with a new Idempotency-Key. After 429, 503, 504 or no response, repeat the same request with \
+             the same key.",
+        )
+        .request_header("Boxoffice-Pass", false, "The pass from POST /event/{id}/queue/enter, if the event has a queue.")
+        .request(json!({"best": {"quantity": 2, "max_price": 5000}}))
+        .response(201, "The hold.")
+        .written()
+        .location()
+        .problems(&[
+            AdmissionRequired,
+            SeatUnavailable,
+            NothingFits,
+            OrphanSeats,
+            AddressLimit,
+            LimitReached,
+            PriceChanged,
+            PromoRefused,
+            SaleNotOn,
+            SoldOut,
+            SaleRoundChanged,
+            Restoring,
+            WrongState,
+        ]);
+}
+
+async fn create(
+    State(app): State<App>,
+    write: WriteContext,
+    ClientAddress(from): ClientAddress,
+    Path(event): Path<EventId>,
+    pass: PassHeader,
+    Json(body): Json<HoldBody>,
+) -> JsonResult<HoldOut<'static>> {
+    let shape = shape(&body, if body.in_person { HOLD_ITEMS_MAX as usize } else { app.config.seats_per_hold_max })?;
+    let sale_round = body.sale_round.as_deref().map(sale_round).transpose()?;
+    let promo = body.promo.as_deref().map(|text| promo(&app, from, text)).transpose()?;
+    let offer = app.offers.of_event(&*app.backend, write.cx, event).await?;
+    let (choice, expect_total) = choice(&body, shape, &offer)?;
+    let has_entered = pass.read(&app, event) == Some(Pass::Session(write.caller.user));
+    let input = HoldInput { choice, expect_total, promo, sale_round, has_entered, is_in_person: body.in_person };
+    let done = app.backend.hold(WriteContext { cx: buyer_context(&app, write.cx), ..write }, event, input).await.map_err(|failure| {
+        if let Failure::Rejected(Rejection::PromoRefused { reason: PromoReason::Unknown }, _) = failure {
+            app.limits.wrong_promo(from);
+        }
+        match failure {
+            // Alternatives have a price.
+            Failure::Rejected(Rejection::SeatsUnavailable { .. }, _) | Failure::Replayed(_) => {
+                from_failure(failure, Some(&PriceList { prices: app.backend.current_prices(event).into(), ..PriceList::clone(&offer) }))
+            }
+            _ => from_failure(failure, Some(&offer)),
+        }
+    })?;
+    let hold = HoldOut::new(&done.value, Some(&offer), Some(event)).at(done.revision);
+    Ok(JsonResponse::written(&done, hold).created(format!("/event/{event}/hold/{}", done.value.hold)))
+}
+
+/// The context of a request for seats. Trusted addresses have no limits of their own.
+pub fn buyer_context(app: &AppState, cx: Context) -> Context {
+    Context { from: cx.from.filter(|address| !app.limits.trusts(*address)), ..cx }
+}
+
+async fn show(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    caller: Caller,
+    Path((event, hold)): Path<(EventId, HoldId)>,
+) -> JsonResult<HoldOut<'static>> {
+    let read = app.backend.get_hold(cx, caller, event, hold).await?;
+    let offer = app.offers.of_event(&*app.backend, cx, event).await?;
+    Ok(JsonResponse::read(&read, HoldOut::new(&read.value.hold, Some(&offer), Some(event)).paying(read.value.payment.as_ref())))
+}
+
+async fn set_types(
+    State(app): State<App>,
+    write: WriteContext,
+    Path((event, hold)): Path<(EventId, HoldId)>,
+    Json(body): Json<TypesBody>,
+) -> JsonResult<HoldOut<'static>> {
+    let offer = app.offers.of_event(&*app.backend, write.cx, event).await?;
+    let done = app.backend.set_ticket_types(write, event, hold, body.ticket_types).await?;
+    Ok(JsonResponse::written(&done, HoldOut::new(&done.value, Some(&offer), Some(event)).at(done.revision)))
+}
+
+async fn release(State(app): State<App>, write: WriteContext, Path((event, hold)): Path<(EventId, HoldId)>) -> HttpResult<NoContent> {
+    Ok(NoContent::written(&app.backend.release_hold(write, event, hold).await?))
+}
+
+async fn extend(State(app): State<App>, write: WriteContext, Path((event, hold)): Path<(EventId, HoldId)>) -> JsonResult<HoldOut<'static>> {
+    let done = app.backend.extend_hold(write, event, hold).await?;
+    let offer = app.offers.of_event(&*app.backend, write.cx, event).await.ok();
+    Ok(JsonResponse::written(&done, HoldOut::new(&done.value, offer.as_deref(), Some(event)).at(done.revision)))
+}
+
+/// A promo code in its normal form. A malformed code is refused like an unknown one.
+fn promo(app: &AppState, from: IpAddr, text: &str) -> HttpResult<String> {
+    app.limits.promo(from)?;
+    promos::normalize(text).ok_or_else(|| promo_refused(PromoReason::Unknown))
+}
+
+fn sale_round(text: &str) -> HttpResult<SaleRound> {
+    SaleRound::parse(text).ok_or_else(|| HttpProblem::field("/sale_round", "invalid", "must be the sale_round of the event, such as 0.1"))
+}
+
+/// The kind of a choice, which is checked before the event is loaded.
+#[derive(Clone, Copy)]
+enum Shape<'a> {
+    Chosen,
+    Best(&'a BestBody),
+}
+
+fn shape(body: &HoldBody, most: usize) -> HttpResult<Shape<'_>> {
+    let most = most as u64;
+    let mut check = Check::default();
+    let seats = body.seats.as_ref().map_or(0, Vec::len) as u64;
+    let areas = body.areas.as_deref().unwrap_or_default();
+    let places: u64 = areas.iter().map(|area| u64::from(area.quantity)).sum();
+    let shape = match &body.best {
+        Some(best) => {
+            if body.seats.is_some() || body.areas.is_some() {
+                check.add_problem("/best", "conflict", "must not be combined with seats or areas");
+            }
+            check.range("/best/quantity", u64::from(best.quantity), 1, most);
+            Shape::Best(best)
+        }
+        None => {
+            if seats + areas.len() as u64 == 0 {
+                check.add_problem("/seats", "empty", "must contain at least one seat, unless areas or best is set");
+            }
+            if seats > most {
+                check.add_problem("/seats", "too_many", format!("a hold can have at most {most} seats"));
+            } else if seats + places > most {
+                check.add_problem("/areas", "too_many", format!("a hold can have at most {most} seats and places"));
+            }
+            for (at, _) in areas.iter().enumerate().filter(|(_, area)| area.quantity == 0) {
+                check.add_problem(format!("/areas/{at}/quantity"), "out_of_range", "must be at least 1");
+            }
+            Shape::Chosen
+        }
+    };
+    check.done()?;
+    Ok(shape)
+}
+
+fn choice(body: &HoldBody, shape: Shape<'_>, offer: &PriceList) -> HttpResult<(Choice, Option<u64>)> {
+    let mut check = Check::default();
+    let layout = &*offer.layout;
+    let choice = match shape {
+        Shape::Best(best) => Choice::Best {
+            quantity: best.quantity,
+            section: best.section.as_ref().and_then(|section| resolve_section(&mut check, layout, section)),
+            max_price: best.max_price,
+            split: best.split,
+            accessible: best.accessible,
+        },
+        Shape::Chosen => Choice::Chosen {
+            seats: resolve_seats(&mut check, layout, body.seats.as_deref().unwrap_or_default()),
+            areas: resolve_areas(&mut check, layout, body.areas.as_deref().unwrap_or_default()),
+        },
+    };
+    if let Some(currency) = body.expect_total.as_ref().and_then(|total| total.currency.as_deref())
+        && currency != offer.currency.code()
+    {
+        check.add_problem("/expect_total/currency", "mixed_currency", format!("must be {}, the event's currency", offer.currency.code()));
+    }
+    check.done()?;
+    Ok((choice, body.expect_total.as_ref().map(|total| total.amount)))
+}
+
+/// Resolves seats that are given by index or label. A duplicate is an error.
+pub fn resolve_seats(check: &mut Check, layout: &Layout, seats: &[SeatRef]) -> Vec<SeatIndex> {
+    let mut seen = HashSet::with_capacity(seats.len());
+    let mut found = Vec::with_capacity(seats.len());
+    for (at, seat) in seats.iter().enumerate() {
+        let index = match seat {
+            SeatRef::Index(index) => Some(*index).filter(|index| index.0 < layout.seat_count()),
+            SeatRef::Label(label) => layout.seat_by_label(label),
+        };
+        match index {
+            None => {
+                check.add_problem(format!("/seats/{at}"), "no_such_seat", "this event has no such seat; GET /layout/{hash} lists its seats")
+            }
+            Some(index) if !seen.insert(index) => check.add_problem(format!("/seats/{at}"), "duplicate", "is listed twice"),
+            Some(index) => found.push(index),
+        }
+    }
+    found
+}
+
+fn resolve_section(check: &mut Check, layout: &Layout, section: &AreaRef) -> Option<SectionIndex> {
+    let found = match section {
+        AreaRef::Index(index) => u16::try_from(*index).ok().filter(|&at| usize::from(at) < layout.plan().sections.len()).map(SectionIndex),
+        AreaRef::Name(name) => layout.section_by_name(name),
+    };
+    if found.is_none() {
+        check.add_problem("/best/section", "no_such_section", "this event has no such section");
+    }
+    found
+}
+
+pub fn resolve_area(layout: &Layout, area: &AreaRef) -> Option<AreaIndex> {
+    match area {
+        AreaRef::Index(index) => u16::try_from(*index).ok().filter(|&at| usize::from(at) < layout.plan().areas.len()).map(AreaIndex),
+        AreaRef::Name(name) => layout.area_by_name(name),
+    }
+}
+
+/// Resolves areas that are given by index or name. A duplicate is an error.
+pub fn resolve_areas(check: &mut Check, layout: &Layout, areas: &[PlacesBody]) -> Vec<(AreaIndex, u32)> {
+    let mut found: Vec<(AreaIndex, u32)> = Vec::new();
+    for (at, places) in areas.iter().enumerate() {
+        match resolve_area(layout, &places.area) {
+            None => check.add_problem(format!("/areas/{at}/area"), "no_such_area", "this event has no such area"),
+            Some(index) if found.iter().any(|&(other, _)| other == index) => {
+                check.add_problem(format!("/areas/{at}/area"), "duplicate", "is listed twice");
+            }
+            Some(index) => found.push((index, places.quantity)),
+        }
+    }
+    found
+}
+
+/// Body of `POST /event/{id}/hold`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct HoldBody {
+    /// Numbered seats.
+    seats: Option<Vec<SeatRef>>,
+    /// Places in areas.
+    areas: Option<Vec<PlacesBody>>,
+    /// Request the best available seats instead of specific ones.
+    best: Option<BestBody>,
+    /// The total that the buyer saw. The request is refused if the total is higher now.
+    expect_total: Option<TotalBody>,
+    /// A promo code.
+    promo: Option<String>,
+    /// The `sale_round` that the buyer saw with the event or its seats. Holds that name it are refused faster when nothing is left.
+    #[schemars(with = "Option<Text<SaleRound>>")]
+    sale_round: Option<String>,
+    /// For those who manage the event: hold the seats at the box office, until the doors close. Blocked seats can be held too, and the
+    /// queue, the limits of buyers and the state of the online sale do not apply. Pay the hold with `in_person`.
+    #[serde(default)]
+    in_person: bool,
+}
+
+/// Body of `PATCH /event/{id}/hold/{hold}`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct TypesBody {
+    /// The name of a type for each of the hold's `tickets`, or null for the full price.
+    #[schemars(length(max = HOLD_ITEMS_MAX))]
+    ticket_types: Vec<Option<String>>,
+}
+
+/// A request for the best available seats.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct BestBody {
+    /// Number of seats.
+    #[schemars(range(min = 1))]
+    quantity: u32,
+    /// Only seats in this section.
+    section: Option<AreaRef>,
+    /// Highest price of a seat, in minor units.
+    max_price: Option<u64>,
+    /// Whether the party may be split.
+    #[serde(default)]
+    split: bool,
+    /// Whether the seats must be accessible.
+    #[serde(default)]
+    accessible: bool,
+}
+
+/// A hold.
+#[derive(Serialize, JsonSchema)]
+pub struct HoldOut<'a> {
+    #[schemars(extend("const" = "hold"))]
+    object: &'static str,
+    id: Text<HoldId>,
+    user: Text<UserId>,
+    state: Named<HoldState>,
+    seats: Vec<SeatOut<'a>>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    areas: Vec<AreaOut<'a>>,
+    /// If the event has ticket types: one ticket for each seat, then one for each place in the areas.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    tickets: Option<Vec<HeldTicketOut>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    promo: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    discount: Option<MoneyOut>,
+    total: MoneyOut,
+    expires_at: Rfc3339,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    order: Option<Text<OrderId>>,
+    #[serde(flatten)]
+    payment: Option<Progress>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    event: Option<Text<EventId>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    revision: Option<Text<Revision>>,
+}
+
+/// A ticket of a hold, before any discount.
+#[derive(Serialize, JsonSchema)]
+struct HeldTicketOut {
+    /// The index in the event's `ticket_types`. Absent for the full price.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ticket_type: Option<usize>,
+    price: MoneyOut,
+    /// The price at which the seat was held. The prices of types follow from it.
+    full_price: MoneyOut,
+}
+
+impl<'a> HoldOut<'a> {
+    /// A hold with the names of its seats.
+    pub fn new(hold: &HoldInfo, offer: Option<&'a PriceList>, event: Option<EventId>) -> Self {
+        let layout = offer.map(|offer| &*offer.layout);
+        let areas = hold.areas.iter().map(|&(area, quantity)| AreaOut {
+            index: area.0,
+            area: layout.and_then(|layout| layout.plan().areas.get(usize::from(area.0))).map(|area| area.name.as_str()),
+            quantity: Some(quantity),
+        });
+        let ticket = |quote: &TicketQuote| HeldTicketOut {
+            ticket_type: quote.ticket_type.map(TypeNumber::index),
+            price: money(quote.price, hold.currency),
+            full_price: money(quote.full_price, hold.currency),
+        };
+        Self {
+            object: "hold",
+            id: Text(hold.hold),
+            user: Text(hold.user),
+            state: Named(hold.state),
+            seats: hold.seats.iter().map(|&seat| SeatOut::named(seat, layout.and_then(|layout| layout.place(seat)))).collect(),
+            areas: areas.collect(),
+            tickets: hold.tickets.as_ref().map(|quotes| quotes.iter().map(ticket).collect()),
+            promo: hold.promo.clone(),
+            discount: hold.promo.as_ref().map(|_| money(hold.discount, hold.currency)),
+            total: money(hold.total, hold.currency),
+            expires_at: Rfc3339(hold.expires_at),
+            order: hold.order.map(Text),
+            payment: None,
+            event: event.map(Text),
+            revision: None,
+        }
+    }
+
+    /// Adds the state of its payment.
+    pub fn paying(mut self, payment: Option<&Progress>) -> Self {
+        self.payment = payment.cloned();
+        self
+    }
+
+    /// Adds the revision that wrote the hold.
+    pub fn at(mut self, revision: Revision) -> Self {
+        self.revision = Some(Text(revision));
+        self
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::http::error::Code;
+    use crate::http::json::parse;
+
+    fn refused(body: &str) -> (Code, String) {
+        let problem = parse::<HoldBody>(body.as_bytes()).unwrap_err();
+        let pointer = problem.more.members.iter().find(|(name, _)| *name == "errors").map(|(_, errors)| errors[0]["pointer"].clone());
+        (problem.code, pointer.and_then(|pointer| pointer.as_str().map(String::from)).unwrap_or_default())
+    }
+
+    #[test]
+    fn bodies_are_parsed() {
+        let body: HoldBody = parse(br#"{"seats":[3,"A-1-2"],"expect_total":{"amount":5,"currency":"EUR"}}"#).unwrap();
+        assert_eq!(body.seats.unwrap(), [SeatRef::Index(SeatIndex(3)), SeatRef::Label("A-1-2".into())]);
+        assert_eq!(body.expect_total, Some(TotalBody { amount: 5, currency: Some("EUR".into()) }));
+        assert!(parse::<HoldBody>(b"").unwrap().seats.is_none());
+    }
+
+    #[test]
+    fn errors_point_to_the_field() {
+        let deep = "[".repeat(100_000);
+        for (body, code, pointer) in [
+            ("{", Code::MalformedRequest, ""),
+            ("{\"seats\":[1]} x", Code::MalformedRequest, ""),
+            (deep.as_str(), Code::MalformedRequest, ""),
+            ("{\"seats\":[1e400]}", Code::MalformedRequest, ""),
+            ("{\"seats\":[NaN]}", Code::MalformedRequest, ""),
+            ("[]", Code::ValidationFailed, ""),
+            ("{\"seats\":[0,-1]}", Code::ValidationFailed, "/seats/1"),
+            ("{\"seats\":[4294967296]}", Code::ValidationFailed, "/seats/0"),
+            ("{\"seats\":[1.5]}", Code::ValidationFailed, "/seats/0"),
+            ("{\"seats\":[null]}", Code::ValidationFailed, "/seats/0"),
+            ("{\"seats\":7}", Code::ValidationFailed, "/seats"),
+            ("{\"best\":{\"quantity\":2147483648000}}", Code::ValidationFailed, "/best/quantity"),
+            ("{\"best\":{\"quantity\":-1}}", Code::ValidationFailed, "/best/quantity"),
+            ("{\"best\":{}}", Code::ValidationFailed, "/best/quantity"),
+            ("{\"price\":0}", Code::ValidationFailed, "/price"),
+            ("{\"seats\":[],\"seats\":[]}", Code::ValidationFailed, "/seats"),
+            ("{\"expect_total\":-5}", Code::ValidationFailed, "/expect_total"),
+        ] {
+            let shown: String = body.chars().take(60).collect();
+            assert_eq!(refused(body), (code, pointer.to_owned()), "{shown}");
+        }
+    }
+}

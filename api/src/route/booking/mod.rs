@@ -1,0 +1,12 @@
+//! Routes of holds, seat maps, prices, promo codes and waiting lists.
+
+pub mod allocation;
+pub mod hold;
+pub mod price_policy;
+pub mod prices;
+pub mod promos;
+pub mod sale;
+pub mod seat_map;
+pub mod waitlist;
+pub mod watch_socket;
+pub mod watch_stream;

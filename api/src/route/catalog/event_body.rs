@@ -1,0 +1,364 @@
+//! The body of `POST /event` and `PATCH /event/{id}`. Both apply it to an event, a blank or an existing one, and collect all problems.
+
+mod place;
+mod terms;
+
+use std::collections::BTreeMap;
+
+use boxoffice_import::Problems;
+use boxoffice_ledger::command::{Event, EventStatus, Organiser, Palette, Venue};
+use boxoffice_ledger::ids::{MediaHash, PerformerId};
+use boxoffice_ledger::limits::{
+    DESCRIPTION_CHARS_MAX, EMAIL_BYTES_MAX, EVENT_DURATION_MAX, IMAGES_MAX, LABEL_CHARS_MAX, MIN_AGE_MAX, NAME_CHARS_MAX, PERFORMERS_MAX,
+    PRICE_MAX,
+};
+use boxoffice_ledger::model::plan::Plan;
+use boxoffice_ledger::model::pricing::{BPS, invalid_policies_field};
+use boxoffice_ledger::model::ticket_types::TYPES_MAX;
+use boxoffice_ledger::time::{Millis, Timestamp};
+use jiff::tz::TimeZone;
+use schemars::JsonSchema;
+use serde::de::IgnoredAny;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::backend::{EventInput, PerformerRef, WriteContext};
+use crate::config::HOLD_TTL_S_MIN;
+use crate::endpoint::response::HttpResult;
+use crate::http::check::{Check, email};
+use crate::http::json::{LINE, Named, Text, nullable};
+use crate::route::booking::price_policy::{PricePolicyBody, policies};
+use crate::state::App;
+use terms::{EntryBody, HOLD_TTL_S_MAX, LAPSES_MAX, OFFER_TTL_S_MAX, RefundPolicyBody, TicketTypeBody};
+pub use terms::{PER_USER, PER_USER_MAX};
+
+/// An event. In a change, `null` clears a field that may be null.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct EventBody {
+    #[schemars(length(max = NAME_CHARS_MAX), pattern(LINE))]
+    name: Option<String>,
+    #[schemars(length(max = DESCRIPTION_CHARS_MAX))]
+    description: Option<String>,
+    #[schemars(length(max = LABEL_CHARS_MAX))]
+    category: Option<String>,
+    /// The id of a venue, or a venue as in POST /venue. That is created unless you or the operators have one with its name in its city.
+    #[schemars(with = "Option<place::VenueSchema>")]
+    venue: Option<Value>,
+    /// The id of a layout, or a plan in any format of POST /layout. By default, the plan of the venue.
+    #[schemars(with = "Option<place::PlanSchema>")]
+    plan: Option<Value>,
+    /// Ids or names. A name is created unless you or the operators have a performer with it.
+    #[schemars(length(max = PERFORMERS_MAX))]
+    performers: Option<Vec<String>>,
+    /// A new start also moves the end of the event, of its sale and of transfers, by the same time.
+    #[schemars(extend("format" = "date-time"))]
+    starts_at: Option<String>,
+    /// Instead of `starts_at`: the time at the venue, such as `2031-05-01T19:30`.
+    starts_local: Option<String>,
+    /// When the event ends. By default, the doors stay open until then, and tickets of an event that is longer than a day admit daily.
+    #[serde(default, deserialize_with = "nullable")]
+    #[schemars(with = "Option<String>", extend("format" = "date-time"))]
+    ends_at: Option<Option<String>>,
+    /// ISO 4217. The payment provider must support it, unless the event is free.
+    #[schemars(extend("pattern" = "^[A-Z]{3}$"))]
+    currency: Option<String>,
+    prices: Option<PricesBody>,
+    /// Price policies by level index. Levels without a policy have a fixed price.
+    pricing: Option<Vec<PricePolicyBody>>,
+    /// Reduced prices that buyers choose at checkout. A type is identified by its name. After publishing, types that are left out are
+    /// switched off.
+    #[schemars(length(max = TYPES_MAX))]
+    ticket_types: Option<Vec<TicketTypeBody>>,
+    /// The rate of the tax that the prices include, in basis points: 1900 is 19 %. 0 = no tax.
+    #[serde(default, deserialize_with = "nullable")]
+    #[schemars(with = "Option<u32>", range(max = BPS))]
+    tax_bps: Option<Option<u32>>,
+    /// Most tickets per buyer; 0 = no limit. By default, 8.
+    #[schemars(range(max = PER_USER_MAX))]
+    per_user_limit: Option<u32>,
+    #[schemars(range(max = LAPSES_MAX))]
+    lapses_max: Option<u32>,
+    #[schemars(range(min = HOLD_TTL_S_MIN, max = HOLD_TTL_S_MAX))]
+    hold_ttl_s: Option<u64>,
+    /// How long seats are held for a buyer on the waiting list. By default, a twelfth of what is left of the sale: 30 minutes to 24 hours.
+    #[serde(default, deserialize_with = "nullable")]
+    #[schemars(with = "Option<u64>", range(min = HOLD_TTL_S_MIN, max = OFFER_TTL_S_MAX))]
+    offer_ttl_s: Option<Option<u64>>,
+    orphan_rule: Option<bool>,
+    /// Whether the sale opens by itself. Otherwise, POST /event/{id}/open opens it.
+    open_sale: Option<bool>,
+    /// When the sale opens; by default, when the event is published.
+    #[serde(default, deserialize_with = "nullable")]
+    #[schemars(with = "Option<String>", extend("format" = "date-time"))]
+    on_sale_at: Option<Option<String>>,
+    /// When the online sale ends; by default, at the start of the event.
+    #[serde(default, deserialize_with = "nullable")]
+    #[schemars(with = "Option<String>", extend("format" = "date-time"))]
+    sales_end_at: Option<Option<String>>,
+    entry: Option<EntryBody>,
+    refunds: Option<RefundPolicyBody>,
+    /// Whether a new event is a draft. POST /event/{id}/publish publishes it.
+    pub draft: Option<bool>,
+    #[schemars(with = "Option<Vec<Text<MediaHash>>>", length(max = IMAGES_MAX))]
+    images: Option<Vec<String>>,
+    #[serde(default, deserialize_with = "nullable")]
+    #[schemars(with = "Option<OrganiserJson>")]
+    organiser: Option<Option<OrganiserJson>>,
+    /// The colours of its page, poster and tickets. If it was never set, they follow from the name.
+    palette: Option<Named<Palette>>,
+    /// The minimum age in years, which is shown to buyers; 0 = no limit.
+    #[serde(default, deserialize_with = "nullable")]
+    #[schemars(with = "Option<u8>", range(max = MIN_AGE_MAX))]
+    min_age: Option<Option<u8>>,
+}
+
+/// Prices in minor units: one for all levels, an array by level index, or an object by level name.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(untagged)]
+enum PricesBody {
+    /// For all levels.
+    Single(u64),
+    /// By level index.
+    ByIndex(Vec<u64>),
+    /// By level name.
+    ByName(BTreeMap<String, u64>),
+    /// Anything else, such as 25.5. It is reported together with the other invalid values.
+    #[schemars(skip)]
+    Invalid(IgnoredAny),
+}
+
+/// The public contact for questions about an event.
+#[derive(Debug, Deserialize, Serialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(inline)]
+pub struct OrganiserJson {
+    #[schemars(length(max = NAME_CHARS_MAX), pattern(LINE))]
+    pub name: String,
+    #[schemars(email, length(max = EMAIL_BYTES_MAX))]
+    pub email: String,
+}
+
+impl EventBody {
+    /// The event with these fields and everything that is wrong with them, and the warnings about a new plan. `venue` is that of an
+    /// existing event.
+    ///
+    /// # Errors
+    /// Only those of the backend.
+    pub async fn apply(
+        self,
+        app: &App,
+        write: WriteContext,
+        mut event: Event,
+        venue: Option<&Venue>,
+    ) -> HttpResult<(EventInput, Problems)> {
+        let mut check = Check::default();
+        self.check_presence(&mut check, &event);
+        let place = place::resolve(app, write, &mut check, &self, &mut event, venue).await?;
+        self.apply_display(&mut check, &mut event);
+        self.apply_times(&mut check, &mut event, place.zone.as_ref(), app.now());
+        self.apply_prices(&mut check, &mut event, place.plan());
+        terms::apply(&self, &mut check, &mut event, app.config.hold_ttl_min_s);
+        self.check_sale_times(&mut check, &event, app.now());
+        let performers = self.performers.as_deref().map(|texts| distinct(&mut check, "/performers", texts, PERFORMERS_MAX, performer));
+        Ok((
+            EventInput { event, venue: place.new_venue, plan: place.new_plan, performers, problems: check.into_problems() },
+            place.warnings,
+        ))
+    }
+
+    fn check_presence(&self, check: &mut Check, event: &Event) {
+        let required = [
+            ("/name", self.name.is_some()),
+            ("/venue", self.venue.is_some()),
+            ("/starts_at", self.starts_at.is_some() || self.starts_local.is_some()),
+            ("/currency", self.currency.is_some()),
+            ("/prices", self.prices.is_some()),
+        ];
+        if event.version == 0 {
+            required
+                .iter()
+                .filter(|(_, is_given)| !is_given)
+                .for_each(|(pointer, _)| check.add_problem(*pointer, "missing", "is required"));
+        } else if self.draft.is_some_and(|draft| draft != (event.status == EventStatus::Draft)) {
+            check.add_problem("/draft", "invalid", "cannot be changed: POST /event/{id}/publish publishes a draft");
+        }
+    }
+
+    /// The fields that are only shown.
+    fn apply_display(&self, check: &mut Check, event: &mut Event) {
+        if let Some(text) = &self.name {
+            event.name = check.line("/name", text, NAME_CHARS_MAX);
+        }
+        if let Some(text) = &self.description {
+            event.description = check.lines("/description", text, DESCRIPTION_CHARS_MAX);
+        }
+        if let Some(text) = &self.category {
+            event.category = check.optional_line("/category", text, LABEL_CHARS_MAX);
+        }
+        if let Some(texts) = &self.images {
+            event.images = distinct(check, "/images", texts, IMAGES_MAX, Check::id);
+        }
+        if let Some(organiser) = &self.organiser {
+            event.organiser = organiser.as_ref().map(|organiser| Organiser {
+                name: check.line("/organiser/name", &organiser.name, NAME_CHARS_MAX),
+                email: email(&organiser.email).unwrap_or_else(|| {
+                    check.add_problem("/organiser/email", "invalid", "must be an e-mail address of at most 254 bytes");
+                    String::new()
+                }),
+            });
+        }
+        check.range("/min_age", self.min_age.flatten().unwrap_or(0).into(), 0, MIN_AGE_MAX.into());
+        check.range("/tax_bps", self.tax_bps.flatten().unwrap_or(0).into(), 0, BPS.into());
+        event.min_age = self.min_age.unwrap_or(event.min_age).filter(|age| *age > 0);
+        event.tax_bps = self.tax_bps.unwrap_or(event.tax_bps).filter(|bps| *bps > 0);
+        event.palette = self.palette.map(|palette| palette.0).or(event.palette);
+    }
+
+    /// `zone` is `None` if the venue is invalid.
+    fn apply_times(&self, check: &mut Check, event: &mut Event, zone: Option<&TimeZone>, now: Timestamp) {
+        let (pointer, start) = match (&self.starts_at, &self.starts_local) {
+            (Some(_), Some(_)) => {
+                check.add_problem("/starts_local", "conflict", "must not be combined with starts_at");
+                ("", None)
+            }
+            (Some(text), None) => ("/starts_at", Some(check.timestamp("/starts_at", text))),
+            (None, Some(text)) => ("/starts_local", check.local_time("/starts_local", text, zone.unwrap_or(&TimeZone::UTC))),
+            (None, None) => ("", None),
+        };
+        if let Some(start) = start.filter(|start| !check.has_problem(pointer) && (*start != event.starts_at || event.version == 0)) {
+            if start <= now {
+                check.add_problem(pointer, "in_the_past", "must be in the future");
+            }
+            event.move_start(start);
+        }
+        if let Some(text) = &self.ends_at {
+            let duration = text.as_deref().map(|text| check.timestamp("/ends_at", text).since(event.starts_at));
+            let is_wrong = duration.is_some_and(|duration| duration == Millis(0) || duration > EVENT_DURATION_MAX);
+            if is_wrong && has_start(check) && !check.has_problem("/ends_at") {
+                check.add_problem("/ends_at", "out_of_range", "must be after the start, by at most 366 days");
+            }
+            event.set_duration(duration);
+        }
+        if let Some(text) = &self.sales_end_at {
+            event.sales_end = text.as_deref().map(|text| check.timestamp("/sales_end_at", text));
+        }
+    }
+
+    /// Refuses a sale that ends before it opens, or goes on when tickets no longer admit.
+    fn check_sale_times(&self, check: &mut Check, event: &Event, now: Timestamp) {
+        if !has_start(check) || ["/sales_end_at", "/on_sale_at"].iter().any(|pointer| check.has_problem(pointer)) {
+            return;
+        }
+        let (end, has_moved) = (event.sales_end(), self.starts_at.is_some() || self.starts_local.is_some());
+        let must_sell = event.status != EventStatus::Cancelled && has_moved && event.starts_at > now;
+        if must_sell && end <= now {
+            check.add_problem("/sales_end_at", "in_the_past", "the sale would end in the past");
+        } else if event.terms.opens_at.is_some_and(|opens_at| opens_at >= end) {
+            match (&self.on_sale_at, &self.sales_end_at) {
+                (Some(_), _) => check.add_problem("/on_sale_at", "too_late", "must be before the end of the sale"),
+                (None, Some(_)) => check.add_problem("/sales_end_at", "too_early", "the sale would end before it opens"),
+                (None, None) => check.add_problem("/starts_at", "too_early", "the sale would end before it opens"),
+            }
+        } else if end > event.doors().1 {
+            check.add_problem("/sales_end_at", "too_late", "must not be after the doors close: see entry.doors_after_s");
+        }
+    }
+
+    /// `plan` is `None` if it is invalid.
+    fn apply_prices(&self, check: &mut Check, event: &mut Event, plan: Option<&Plan>) {
+        let terms = &mut event.terms;
+        if let Some(currency) = self.currency.as_deref().and_then(|code| check.currency("/currency", code)) {
+            terms.currency = currency;
+        }
+        let Some(plan) = plan else { return };
+        let has_other_levels = terms.prices.len() != plan.levels.len();
+        match (&self.prices, terms.prices.first()) {
+            (Some(body), _) => terms.prices = body.by_level(check, plan),
+            (None, Some(&price)) if has_other_levels && terms.prices.iter().all(|other| *other == price) => {
+                terms.prices = vec![price; plan.levels.len()];
+            }
+            (None, Some(_)) if has_other_levels => check.add_problem("/prices", "missing", "is required: the new plan has other levels"),
+            (None, _) => (),
+        }
+        if check.has_problem("/prices") {
+            return;
+        }
+        if let Some(bodies) = &self.pricing {
+            terms.pricing = policies(check, bodies, &terms.prices);
+        } else if let Some((pointer, detail)) = invalid_policies_field(&terms.pricing, &terms.prices) {
+            check.add_problem(format!("/pricing{pointer}"), "invalid", detail);
+        }
+    }
+}
+
+impl PricesBody {
+    fn by_level(&self, check: &mut Check, plan: &Plan) -> Vec<u64> {
+        let levels = &plan.levels;
+        let prices = match self {
+            Self::Invalid(_) => {
+                let detail = "must be a whole amount in minor units, a list of them by level, or an object from level name to amount";
+                check.add_problem("/prices", "wrong_type", detail);
+                vec![0; levels.len()]
+            }
+            Self::Single(price) => vec![*price; levels.len()],
+            Self::ByIndex(prices) if prices.len() == 1 => prices.repeat(levels.len()),
+            Self::ByIndex(prices) => {
+                if prices.len() != levels.len() {
+                    let detail = format!("must have one price, or one for each of the plan's {} levels", levels.len());
+                    check.add_problem("/prices", "wrong_length", detail);
+                }
+                prices.clone()
+            }
+            Self::ByName(prices) => {
+                for name in prices.keys().filter(|name| !levels.iter().any(|level| level.name == **name)) {
+                    let pointer = format!("/prices/{}", name.replace('~', "~0").replace('/', "~1"));
+                    check.add_problem(pointer, "no_such_level", "the plan has no such price level");
+                }
+                for level in levels.iter().filter(|level| !prices.contains_key(&level.name)) {
+                    check.add_problem("/prices", "missing", format!("has no price for the level {:?}", level.name));
+                }
+                levels.iter().map(|level| prices.get(&level.name).copied().unwrap_or(0)).collect()
+            }
+        };
+        if prices.iter().any(|&price| price > PRICE_MAX) {
+            check.add_problem("/prices", "out_of_range", format!("each price must be at most {PRICE_MAX} minor units"));
+        }
+        prices
+    }
+}
+
+fn has_start(check: &Check) -> bool {
+    !check.has_problem("/starts_at") && !check.has_problem("/starts_local")
+}
+
+/// A text that looks like any id must be that of a performer. All others are names.
+fn performer(check: &mut Check, pointer: &str, text: &str) -> Option<PerformerRef> {
+    let is_id = |(kind, rest): (&str, &str)| kind.len() == 3 && rest.len() == 26 && !rest.contains(' ');
+    if text.starts_with(PerformerId::PREFIX) || text.split_once('_').is_some_and(is_id) {
+        return check.id(pointer, text).map(PerformerRef::Id);
+    }
+    Some(PerformerRef::Name(check.line(pointer, text, NAME_CHARS_MAX)))
+}
+
+/// Parses a list. A duplicate is an error.
+fn distinct<T: PartialEq>(
+    check: &mut Check,
+    pointer: &str,
+    texts: &[String],
+    most: usize,
+    parse: fn(&mut Check, &str, &str) -> Option<T>,
+) -> Vec<T> {
+    if texts.len() > most {
+        check.add_problem(pointer, "too_many", format!("must have at most {most} items"));
+    }
+    let mut found: Vec<T> = Vec::with_capacity(texts.len().min(most));
+    for (at, text) in texts.iter().take(most).enumerate() {
+        match parse(check, &format!("{pointer}/{at}"), text) {
+            Some(item) if found.contains(&item) => check.add_problem(format!("{pointer}/{at}"), "duplicate", "is listed twice"),
+            Some(item) => found.push(item),
+            None => {}
+        }
+    }
+    found
+}

@@ -1,0 +1,228 @@
+//! The terms of the sale in the body of an event: limits, opening, refunds, entry and ticket types.
+
+use boxoffice_ledger::command::{Event, EventStatus, RefundWho};
+use boxoffice_ledger::limits::{HOLD_ITEMS_MAX, HOLD_TTL_RANGE, OFFER_TTL_MAX, PRICE_MAX};
+use boxoffice_ledger::model::pricing::BPS;
+use boxoffice_ledger::model::ticket_types::{GATE_NOTE_CHARS_MAX, TYPE_NAME_CHARS_MAX, TYPES_MAX, TicketType, TypePrice};
+use boxoffice_ledger::model::tickets::{DOORS_MAX, EntryTerms, Reentry};
+use boxoffice_ledger::time::{Millis, Timestamp};
+use schemars::JsonSchema;
+use serde::Deserialize;
+
+use super::EventBody;
+use crate::http::check::Check;
+use crate::http::json::{LINE, Named, nullable};
+
+/// Default limit of tickets per user.
+pub const PER_USER: u32 = 8;
+/// Longest lifetime of a hold, in seconds.
+pub const HOLD_TTL_S_MAX: u64 = HOLD_TTL_RANGE.1.0 / 1000;
+/// Longest lifetime of an offer to the waiting list, in seconds.
+pub const OFFER_TTL_S_MAX: u64 = OFFER_TTL_MAX.0 / 1000;
+/// Highest limit of tickets per buyer that an event can have.
+pub const PER_USER_MAX: u32 = 100_000;
+/// Highest number of expired holds that an event can allow before a buyer has to wait.
+pub const LAPSES_MAX: u32 = 100_000;
+/// Earliest deadline for refunds that an event can have, in hours before its start: one leap year.
+const HOURS_BEFORE_MAX: u64 = 8784;
+
+/// The rules for entry. Fields that are left out stay as they are.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct EntryBody {
+    /// `out_then_in` admits again after an exit scan. `daily` also admits again on each day, from 5:00 at the venue.
+    #[schemars(extend("enum" = ["none", "out_then_in", "daily", "times", null]))]
+    reentry: Option<String>,
+    /// With `times`: how often a ticket admits in total.
+    #[schemars(range(min = 1))]
+    times: Option<u32>,
+    /// How many seconds before the start the doors open; by default, 6 hours.
+    #[schemars(range(max = DOORS_MAX.0 / 1000))]
+    doors_before_s: Option<u64>,
+    /// How many seconds after the start the doors close; by default, at `ends_at`, but not within 12 hours.
+    #[serde(default, deserialize_with = "nullable")]
+    #[schemars(with = "Option<u64>", range(max = DOORS_MAX.0 / 1000))]
+    doors_after_s: Option<Option<u64>>,
+    /// Whether tickets can be transferred.
+    transfer: Option<bool>,
+    /// Tickets can no longer be transferred from this time on.
+    #[serde(default, deserialize_with = "nullable")]
+    #[schemars(with = "Option<String>", extend("format" = "date-time"))]
+    transfer_until: Option<Option<String>>,
+}
+
+/// The refund policy. Fields that are left out stay as they are.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct RefundPolicyBody {
+    /// By default, only staff.
+    #[schemars(with = "Option<Named<RefundWho>>")]
+    who: Option<String>,
+    /// A fixed deadline for buyers. Without any deadline, it is the start.
+    #[serde(default, deserialize_with = "nullable")]
+    #[schemars(with = "Option<String>", extend("format" = "date-time"))]
+    until: Option<Option<String>>,
+    /// A deadline that moves with the start.
+    #[serde(default, deserialize_with = "nullable")]
+    #[schemars(with = "Option<u64>", range(max = HOURS_BEFORE_MAX))]
+    until_hours_before: Option<Option<u64>>,
+    #[schemars(range(max = BPS))]
+    keep_bps: Option<u32>,
+    #[schemars(range(max = PRICE_MAX))]
+    keep_fixed: Option<u64>,
+}
+
+/// A ticket type. It needs `percent_bps` or `amount`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct TicketTypeBody {
+    #[schemars(length(max = TYPE_NAME_CHARS_MAX), pattern(LINE))]
+    name: String,
+    /// The share of the seat's price that it costs, in basis points: 7500 is three quarters, and 0 is free.
+    #[schemars(range(max = BPS))]
+    percent_bps: Option<u32>,
+    /// A fixed price in minor units. It never costs more than the seat.
+    #[schemars(range(max = PRICE_MAX))]
+    amount: Option<u64>,
+    /// Most tickets of this type in one order.
+    #[schemars(range(min = 1, max = HOLD_ITEMS_MAX))]
+    per_order_max: Option<u32>,
+    /// Whether it is only sold together with a ticket that does not have this condition, as for a companion.
+    accompanied: Option<bool>,
+    /// What the gate shows with such a ticket, such as "Check student card".
+    #[schemars(length(max = GATE_NOTE_CHARS_MAX))]
+    gate_note: Option<String>,
+    /// Whether buyers can choose it; by default, they can.
+    active: Option<bool>,
+}
+
+pub fn apply(body: &EventBody, check: &mut Check, event: &mut Event, hold_ttl_min_s: u64) {
+    if let Some(refunds) = &body.refunds {
+        refunds.apply(check, event);
+    }
+    let terms = &mut event.terms;
+    if let Some(seconds) = body.hold_ttl_s {
+        check.range("/hold_ttl_s", seconds, hold_ttl_min_s, HOLD_TTL_S_MAX);
+        terms.hold_ttl = Millis::from_secs(seconds.min(HOLD_TTL_S_MAX));
+    }
+    if let Some(seconds) = body.offer_ttl_s {
+        check.range("/offer_ttl_s", seconds.unwrap_or(hold_ttl_min_s), hold_ttl_min_s, OFFER_TTL_S_MAX);
+        terms.offer_ttl = seconds.map(|seconds| Millis::from_secs(seconds.min(OFFER_TTL_S_MAX)));
+    }
+    check.range("/per_user_limit", body.per_user_limit.unwrap_or(0).into(), 0, PER_USER_MAX.into());
+    check.range("/lapses_max", body.lapses_max.unwrap_or(0).into(), 0, LAPSES_MAX.into());
+    terms.per_user_limit = body.per_user_limit.unwrap_or(terms.per_user_limit);
+    terms.lapses_max = body.lapses_max.unwrap_or(terms.lapses_max);
+    terms.orphan_rule = body.orphan_rule.unwrap_or(terms.orphan_rule);
+    match (&body.on_sale_at, body.open_sale) {
+        (Some(Some(_)), Some(false)) => check.add_problem("/open_sale", "conflict", "must not be false if on_sale_at is set"),
+        (Some(Some(text)), _) => (terms.opens_at, terms.opens_by_hand) = (Some(check.timestamp("/on_sale_at", text)), false),
+        (_, Some(false)) => (terms.opens_at, terms.opens_by_hand) = (None, true),
+        (time, open) => {
+            terms.opens_at = terms.opens_at.filter(|_| time.is_none());
+            terms.opens_by_hand &= open.is_none();
+        }
+    }
+    if let Some(entry) = &body.entry {
+        entry.apply(check, &mut terms.entry);
+    }
+    if let Some(bodies) = &body.ticket_types {
+        let kept = if event.status == EventStatus::Draft { &[][..] } else { &terms.ticket_types };
+        terms.ticket_types = ticket_types(check, bodies, kept);
+    }
+}
+
+/// The types in the body, merged by name with those that must be kept.
+fn ticket_types(check: &mut Check, bodies: &[TicketTypeBody], kept: &[TicketType]) -> Vec<TicketType> {
+    let mut types: Vec<TicketType> = kept.iter().map(|old| TicketType { is_active: false, ..old.clone() }).collect();
+    for (at, body) in bodies.iter().enumerate().take(TYPES_MAX + 1) {
+        let new = body.ticket_type(check, &format!("/ticket_types/{at}"));
+        if bodies[..at].iter().any(|other| other.name.trim() == new.name) {
+            check.add_problem(format!("/ticket_types/{at}/name"), "duplicate", "another type has this name");
+        }
+        match types.iter_mut().find(|old| old.name == new.name) {
+            Some(old) => *old = new,
+            None => types.push(new),
+        }
+    }
+    if types.len() > TYPES_MAX {
+        check.add_problem("/ticket_types", "too_many", format!("an event has at most {TYPES_MAX} types, including those switched off"));
+    }
+    types
+}
+
+impl TicketTypeBody {
+    fn ticket_type(&self, check: &mut Check, pointer: &str) -> TicketType {
+        let field = |name| format!("{pointer}/{name}");
+        check.range(&field("percent_bps"), self.percent_bps.unwrap_or(0).into(), 0, BPS.into());
+        check.range(&field("amount"), self.amount.unwrap_or(0), 0, PRICE_MAX);
+        check.range(&field("per_order_max"), self.per_order_max.unwrap_or(1).into(), 1, HOLD_ITEMS_MAX.into());
+        if self.percent_bps.is_some() == self.amount.is_some() {
+            check.add_problem(field("percent_bps"), "invalid", "exactly one of percent_bps and amount is required");
+        }
+        TicketType {
+            name: check.line(&field("name"), &self.name, TYPE_NAME_CHARS_MAX),
+            price: self.amount.map_or(TypePrice::Percent(self.percent_bps.unwrap_or(BPS)), TypePrice::Fixed),
+            per_order_max: self.per_order_max,
+            is_accompanied: self.accompanied.unwrap_or(false),
+            gate_note: check.optional_line(&field("gate_note"), self.gate_note.as_deref().unwrap_or_default(), GATE_NOTE_CHARS_MAX),
+            is_active: self.active.unwrap_or(true),
+        }
+    }
+}
+
+impl RefundPolicyBody {
+    fn apply(&self, check: &mut Check, event: &mut Event) {
+        // The stored deadline refers to the first start.
+        let earlier = event.brought_forward_us();
+        let policy = &mut event.terms.refunds;
+        match self.who.as_deref().map(str::parse) {
+            Some(Ok(who)) => policy.who = who,
+            Some(Err(_)) => check.add_problem("/refunds/who", "invalid", "must be staff, buyer or nobody"),
+            None => (),
+        }
+        let (until, hours) = (self.until.as_ref().and_then(Option::as_deref), self.until_hours_before.flatten());
+        if until.is_some() && hours.is_some() {
+            check.add_problem("/refunds/until", "conflict", "must not be combined with until_hours_before");
+        }
+        check.range("/refunds/until_hours_before", hours.unwrap_or(0), 0, HOURS_BEFORE_MAX);
+        if self.until.is_some() || hours.is_some() {
+            policy.until = until.map(|text| Timestamp(check.timestamp("/refunds/until", text).0.saturating_add(earlier)));
+        }
+        if self.until_hours_before.is_some() || until.is_some() {
+            policy.before_start = hours.map(|hours| Millis::from_mins(hours.min(HOURS_BEFORE_MAX) * 60));
+        }
+        check.range("/refunds/keep_bps", self.keep_bps.unwrap_or(0).into(), 0, BPS.into());
+        check.range("/refunds/keep_fixed", self.keep_fixed.unwrap_or(0), 0, PRICE_MAX);
+        policy.keep_bps = self.keep_bps.unwrap_or(policy.keep_bps);
+        policy.keep_fixed = self.keep_fixed.unwrap_or(policy.keep_fixed);
+    }
+}
+
+impl EntryBody {
+    fn apply(&self, check: &mut Check, terms: &mut EntryTerms) {
+        match (self.reentry.as_deref(), self.times) {
+            (None, None) => (),
+            (Some("none"), None) => terms.reentry = Reentry::None,
+            (Some("out_then_in"), None) => terms.reentry = Reentry::OutThenIn,
+            (Some("daily"), None) => terms.reentry = Reentry::Daily,
+            (Some("times"), Some(times @ 1..)) => terms.reentry = Reentry::Times(times),
+            (Some("times"), _) => check.add_problem("/entry/times", "out_of_range", "must be at least 1"),
+            _ => check.add_problem("/entry/reentry", "invalid", "must be none, out_then_in, daily, or times together with the field times"),
+        }
+        let mut doors = |pointer, seconds: u64| {
+            check.range(pointer, seconds, 0, DOORS_MAX.0 / 1000);
+            Millis::from_secs(seconds.min(DOORS_MAX.0 / 1000))
+        };
+        if let Some(seconds) = self.doors_before_s {
+            terms.doors_before = doors("/entry/doors_before_s", seconds);
+        }
+        if let Some(seconds) = self.doors_after_s {
+            terms.doors_after = seconds.map(|seconds| doors("/entry/doors_after_s", seconds));
+        }
+        if let Some(text) = &self.transfer_until {
+            terms.transfer_until = text.as_deref().map(|text| check.timestamp("/entry/transfer_until", text));
+        }
+        terms.transfer = self.transfer.unwrap_or(terms.transfer);
+    }
+}

@@ -1,0 +1,192 @@
+//! Creating, changing and deleting events, for coordinators. `event_body` has the fields.
+
+use axum::extract::State;
+use axum::http::StatusCode;
+use boxoffice_import::Problems;
+use boxoffice_ledger::command::{Event, EventStatus, SaleTerms};
+use boxoffice_ledger::ids::{EventId, PlanHash, VenueId};
+use boxoffice_ledger::money::Currency;
+use boxoffice_ledger::time::Timestamp;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use super::event_body::EventBody;
+use super::events::{EventFile, EventOut};
+use super::venues::WarningOut;
+use crate::backend::{Context, EventView, Freshness, SavedEvent, WriteContext, Written};
+use crate::endpoint::extract::{IfMatch, Json, Path};
+use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
+use crate::endpoint::{COORDINATOR, EVENTS, Routes};
+use crate::http::check::Check;
+use crate::http::error::Code::{FieldFrozen, PreconditionRequired, SaleMoveRefused, VersionMismatch, WrongState};
+use crate::http::error::HttpProblem;
+use crate::http::json::Expand;
+use crate::state::App;
+
+/// Largest body of an event with its plan, in bytes. `POST /layout` takes larger plans.
+const EVENT_BYTES_MAX: usize = 4 * 1024 * 1024;
+
+pub fn routes(routes: &mut Routes) {
+    routes
+        .post("/event", COORDINATOR, EVENTS, create)
+        .body_max(EVENT_BYTES_MAX)
+        .summary("createEvent", "Create an event")
+        .description(
+            "Requires `name`, `venue`, `starts_at` or `starts_local`, `currency` and `prices`, and `plan` unless the venue has one. The \
+             venue and the performers are created if they do not exist. All invalid values are reported together, and nothing is created \
+             then.",
+        )
+        .request(json!({
+            "name": "An Evening of Quartets", "starts_local": "2031-05-01T19:30", "performers": ["The Quartet"],
+            "venue": {"name": "Old Hall", "city": "Berlin", "time_zone": "Europe/Berlin"}, "plan": {"standing": {"capacity": 500}},
+            "currency": "EUR", "prices": 2500, "ticket_types": [{"name": "Child", "percent_bps": 5000}],
+        }))
+        .response(201, "The event. Its seats can be held as soon as the sale is open.")
+        .written()
+        .location()
+        .etag()
+        .response(202, "The event is created, but its sale is still being prepared.")
+        .written()
+        .location()
+        .etag()
+        .problems(&[WrongState]);
+    routes
+        .patch("/event/{id}", COORDINATOR, EVENTS, change)
+        .body_max(EVENT_BYTES_MAX)
+        .summary("changeEvent", "Update an event")
+        .description(
+            "Fields that are left out stay as they are. A draft takes every field. After publishing, `plan` and `currency` are fixed, and \
+             PATCH /event/{id}/price changes prices. Holds and tickets keep their prices. Once seats are held or sold, `refunds` can only \
+             improve. Once the sale has opened, `on_sale_at` and `open_sale` are fixed.",
+        )
+        .request(json!({"description": "With an interval of twenty minutes.", "per_user_limit": 4}))
+        .response(200, "The event.")
+        .written()
+        .etag()
+        .response(202, "The event is changed, and its sale will have the new terms soon.")
+        .written()
+        .etag()
+        .problems(&[VersionMismatch, PreconditionRequired, FieldFrozen, WrongState]);
+    routes
+        .delete("/event/{id}", COORDINATOR, EVENTS, delete)
+        .summary("deleteDraft", "Delete a draft")
+        .description("A published event can only be cancelled.")
+        .response(204, "The draft is deleted.")
+        .header("Boxoffice-Revision", true)
+        .problems(&[WrongState]);
+    transitions(routes);
+}
+
+fn transitions(routes: &mut Routes) {
+    routes
+        .post("/event/{id}/postpone", COORDINATOR, EVENTS, postpone)
+        .summary("postponeEvent", "Postpone an event")
+        .description(
+            "Tickets stay valid, and their holders get an e-mail. The doors, the end of the sale, the end of transfers and a refund \
+             deadline in `until_hours_before` move with the start. A fixed refund deadline stays. Without `starts_at`, the event gets \
+             `date_unknown`, and none of these times comes until it is postponed again with a start.",
+        )
+        .request(json!({"starts_at": "2031-09-01T19:30:00+02:00"}))
+        .response(200, "The event, with the status `postponed`.")
+        .written()
+        .etag()
+        .problems(&[VersionMismatch, FieldFrozen, WrongState]);
+    routes
+        .post("/event/{id}/publish", COORDINATOR, EVENTS, publish)
+        .summary("publishEvent", "Publish a draft")
+        .request(json!({}))
+        .response(200, "The event.")
+        .written()
+        .etag()
+        .problems(&[VersionMismatch, FieldFrozen, WrongState, SaleMoveRefused]);
+}
+
+async fn create(State(app): State<App>, write: WriteContext, Json(body): Json<EventBody>) -> JsonResult<SavedEventOut<'static>> {
+    let terms = SaleTerms::new(Currency::NONE, Vec::new());
+    let blank = Event::new(EventId(0), write.caller.user, VenueId(0), PlanHash([0; 32]), Timestamp(0), terms);
+    let is_draft = body.draft == Some(true);
+    let (mut input, warnings) = body.apply(&app, write, blank, None).await?;
+    input.event.status = if is_draft { EventStatus::Draft } else { EventStatus::Published };
+    let done = app.backend.save_event(write, input).await?;
+    Ok(saved(&done, &warnings, StatusCode::CREATED).location(format!("/event/{}", done.value.view.event.id)))
+}
+
+async fn change(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(file): Path<EventFile>,
+    IfMatch(version): IfMatch,
+    Json(body): Json<EventBody>,
+) -> JsonResult<SavedEventOut<'static>> {
+    let EventFile(event, None) = file else { return Err(HttpProblem::not_found("event")) };
+    let known = app.backend.managed_event(Context { freshness: Freshness::Linearizable, ..write.cx }, write.caller, event).await?.value;
+    // Version 0 would ask for a new event. No event has the highest version, so that is refused as outdated.
+    let event = Event { version: if version == 0 { u64::MAX } else { version }, ..Event::clone(&known.event) };
+    let (input, warnings) = body.apply(&app, write, event, Some(&known.venue)).await?;
+    Ok(saved(&app.backend.save_event(write, input).await?, &warnings, StatusCode::OK))
+}
+
+async fn delete(State(app): State<App>, write: WriteContext, Path(file): Path<EventFile>) -> HttpResult<NoContent> {
+    let EventFile(event, None) = file else { return Err(HttpProblem::not_found("event")) };
+    Ok(NoContent::written(&app.backend.delete_draft(write, event).await?))
+}
+
+async fn postpone(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(event): Path<EventId>,
+    Json(body): Json<PostponeBody>,
+) -> JsonResult<EventOut<'static>> {
+    let mut check = Check::default();
+    let starts_at = body.starts_at.map(|text| check.future("/starts_at", &text, app.now()));
+    check.done()?;
+    let done = app.backend.postpone_event(write, event, starts_at).await?;
+    Ok(written(&done, &done.value))
+}
+
+async fn publish(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(event): Path<EventId>,
+    Json(body): Json<PublishBody>,
+) -> JsonResult<EventOut<'static>> {
+    let done = app.backend.publish_event(write, event, body.open_sale).await?;
+    Ok(written(&done, &done.value))
+}
+
+/// The response to a write. Its ETag is the event's version, which `If-Match` is compared with.
+fn written<T>(done: &Written<T>, view: &EventView) -> JsonResponse<EventOut<'static>> {
+    JsonResponse::written(done, EventOut::new(view, Expand::default()).at(done.revision)).etag(view.event.version)
+}
+
+fn saved(done: &Written<SavedEvent>, warnings: &Problems, status: StatusCode) -> JsonResponse<SavedEventOut<'static>> {
+    let SavedEvent { view, ready } = &done.value;
+    let out = SavedEventOut { event: EventOut::new(view, Expand::default()).at(done.revision), warnings: WarningOut::list(warnings) };
+    JsonResponse::written(done, out).etag(view.event.version).status(if *ready { status } else { StatusCode::ACCEPTED })
+}
+
+/// An event with the warnings about the plan in the request.
+#[derive(Serialize, JsonSchema)]
+struct SavedEventOut<'a> {
+    #[serde(flatten)]
+    event: EventOut<'a>,
+    warnings: Vec<WarningOut>,
+}
+
+/// Body of `POST /event/{id}/publish`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct PublishBody {
+    /// Whether the sale opens too; by default, as set when the event was created.
+    open_sale: Option<bool>,
+}
+
+/// Body of `POST /event/{id}/postpone`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct PostponeBody {
+    /// The new start, if it is known.
+    #[schemars(extend("format" = "date-time"))]
+    starts_at: Option<String>,
+}

@@ -1,0 +1,107 @@
+//! The terms of an event in responses: entry, refunds and ticket types.
+
+use boxoffice_ledger::command::{Event, RefundWho, SaleTerms};
+use boxoffice_ledger::model::ticket_types::{TicketType, TypeNumber, TypePrice};
+use boxoffice_ledger::model::tickets::Reentry;
+use schemars::JsonSchema;
+use serde::Serialize;
+
+use crate::http::json::{MoneyOut, Named, Rfc3339, money};
+
+/// The rules for entry to an event.
+#[derive(Serialize, JsonSchema)]
+pub struct EntryOut {
+    #[schemars(extend("enum" = ["none", "out_then_in", "daily", "times"]))]
+    reentry: &'static str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    times: Option<u32>,
+    doors_open_at: Rfc3339,
+    doors_close_at: Rfc3339,
+    /// Absent if the doors close when the event ends.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    doors_after_s: Option<u64>,
+    transfer: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    transfer_until: Option<Rfc3339>,
+}
+
+impl EntryOut {
+    pub fn new(event: &Event) -> Self {
+        let (terms, (open, close)) = (&event.terms.entry, event.doors());
+        let (reentry, times) = match terms.reentry {
+            Reentry::None => ("none", None),
+            Reentry::OutThenIn => ("out_then_in", None),
+            Reentry::Daily => ("daily", None),
+            Reentry::Times(times) => ("times", Some(times)),
+        };
+        Self {
+            reentry,
+            times,
+            doors_open_at: Rfc3339(open),
+            doors_close_at: Rfc3339(close),
+            doors_after_s: terms.doors_after.map(|after| after.0 / 1000),
+            transfer: terms.transfer,
+            transfer_until: terms.transfer_until.map(Rfc3339),
+        }
+    }
+}
+
+/// An event's refund policy.
+#[derive(Serialize, JsonSchema)]
+pub struct PolicyOut {
+    who: Named<RefundWho>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    until: Option<Rfc3339>,
+    /// Present if `until` moves with the start.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    until_hours_before: Option<u64>,
+    keep_bps: u32,
+    keep_fixed: MoneyOut,
+}
+
+impl PolicyOut {
+    pub fn new(event: &Event) -> Self {
+        let SaleTerms { refunds, currency, .. } = &event.terms;
+        let follows_start = refunds.who == RefundWho::Buyer && refunds.until.is_none();
+        Self {
+            who: Named(refunds.who),
+            until: event.refunds_until(refunds).map(Rfc3339),
+            until_hours_before: refunds.before_start.map(|before| before.0 / 3_600_000).or(follows_start.then_some(0)),
+            keep_bps: refunds.keep_bps,
+            keep_fixed: money(refunds.keep_fixed, *currency),
+        }
+    }
+}
+
+/// A ticket type, with the fields with which it was created.
+#[derive(Serialize, JsonSchema)]
+pub struct TicketTypeOut<'a> {
+    name: &'a str,
+    /// The share of the seat's price that it costs, in basis points.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    percent_bps: Option<u32>,
+    /// Its price in minor units, unless the seat costs less.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    amount: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    per_order_max: Option<u32>,
+    accompanied: bool,
+    gate_note: &'a str,
+    active: bool,
+}
+
+impl<'a> TicketTypeOut<'a> {
+    pub fn new(one: &'a TicketType) -> Self {
+        let (percent_bps, amount) = match one.price {
+            TypePrice::Percent(bps) => (Some(bps), None),
+            TypePrice::Fixed(amount) => (None, Some(amount)),
+        };
+        let TicketType { name, per_order_max, is_accompanied, gate_note, is_active, .. } = one;
+        Self { name, percent_bps, amount, per_order_max: *per_order_max, accompanied: *is_accompanied, gate_note, active: *is_active }
+    }
+}
+
+/// The name of a ticket's type; `None` for the full price.
+pub fn type_name(terms: &SaleTerms, number: Option<TypeNumber>) -> Option<&str> {
+    terms.ticket_type(number?).map(|known| known.name.as_str())
+}

@@ -1,0 +1,399 @@
+//! Events as everyone reads them: in JSON, as linked data, or as a calendar entry. `event_edit` creates and changes them.
+
+use std::fmt;
+
+use axum::extract::State;
+use axum::http::{HeaderMap, header};
+use axum::response::{IntoResponse, Redirect};
+use boxoffice_ledger::command::{Event, EventStatus, Palette};
+use boxoffice_ledger::ids::{EventId, MediaHash, PerformerId, PlanHash, VenueId};
+use boxoffice_ledger::money::Currency;
+use boxoffice_ledger::time::Timestamp;
+use jiff::tz::TimeZone;
+use schemars::JsonSchema;
+use serde::{Serialize, Serializer};
+use serde_json::{Value, json};
+use strum::{IntoStaticStr, VariantNames};
+
+use super::event_body::OrganiserJson;
+use super::event_terms::{EntryOut, PolicyOut, TicketTypeOut};
+use super::linked_data;
+use super::performers::PerformerOut;
+use super::venues::VenueOut;
+use crate::backend::{Caller, Context, EventView, Read, Revision, SaleRound, SaleStage, SaleView};
+use crate::endpoint::extract::{Path, PathParam};
+use crate::endpoint::response::HttpResult;
+use crate::endpoint::schemas::SchemaOf;
+use crate::endpoint::{EVENTS, OPTIONAL, Routes};
+use crate::http::compression::Coding;
+use crate::http::json::{Expand, MoneyOut, Named, PricePolicyOut, Rfc3339, Text, money};
+use crate::pages::page_cache::{PageKind, Rendered};
+use crate::pages::palette::{self, Colors};
+use crate::pages::{calendar, page_response};
+use crate::state::App;
+use crate::wire::TextForm;
+
+pub fn routes(routes: &mut Routes) {
+    let linked_data: SchemaOf = |_| json!({"type": "object", "description": "A schema.org `Event`."});
+    let calendar: SchemaOf = |_| json!({"type": "string", "description": "An iCalendar file (RFC 5545) with one event."});
+    routes
+        .get("/event/{id}", OPTIONAL, EVENTS, show)
+        .summary("getEvent", "Retrieve an event")
+        .description(
+            "Only those who manage it can see a draft. Add `.jsonld` to the id, or send `Accept: application/ld+json`, to get \
+             schema.org data. Add `.ics`, or send `Accept: text/calendar`, to get a calendar entry. The revision has two parts: that of \
+             the catalog and that of the event's group.",
+        )
+        .response(200, "The event.")
+        .json::<EventOut>()
+        .media("application/ld+json", linked_data)
+        .media("text/calendar", calendar)
+        .read()
+        .compressed()
+        .etag()
+        .response(303, "The client prefers HTML. `Location` is the event's page in the shop.")
+        .location();
+}
+
+/// The id of an event in a path, with the representation that its extension selects.
+pub struct EventFile(pub EventId, pub Option<PageKind>);
+
+impl PathParam for EventFile {
+    const OBJECT: &str = "event";
+
+    fn parse(text: &str) -> Option<Self> {
+        let (id, kind) = match text.split_once('.') {
+            None => (text, None),
+            Some((id, "ics")) => (id, Some(PageKind::Calendar)),
+            Some((id, "jsonld")) => (id, Some(PageKind::LinkedData)),
+            Some(_) => return None,
+        };
+        Some(Self(id.parse().ok()?, kind))
+    }
+
+    fn describe() -> (String, Value) {
+        ("Id of the event.".into(), json!({"type": "string", "pattern": EventId::pattern().replace('$', r"(\.jsonld|\.ics)?$")}))
+    }
+}
+
+async fn show(
+    State(app): State<App>,
+    cx: Context,
+    caller: Option<Caller>,
+    Path(EventFile(event, kind)): Path<EventFile>,
+    expand: Expand,
+    headers: HeaderMap,
+) -> HttpResult {
+    let kind = match (kind, preferred_type(&headers)) {
+        (Some(kind), _) => kind,
+        (None, Some("text/html")) => return Ok(Redirect::to(&format!("/e/{event}")).into_response()),
+        (None, Some("application/ld+json")) => PageKind::LinkedData,
+        (None, Some("text/calendar")) => PageKind::Calendar,
+        (None, _) => PageKind::Event(expand),
+    };
+    let render = async |cx| {
+        let found = app.backend.event(cx, caller, event).await?;
+        let view = &found.value;
+        let body = match kind {
+            PageKind::Calendar => calendar::entry(view).into_bytes(),
+            PageKind::LinkedData => linked_data::document(view, &app.config.public_url).to_string().into_bytes(),
+            _ => serde_json::to_vec(&EventOut::new(view, expand)).unwrap_or_default(),
+        };
+        Ok(rendered(&found, body))
+    };
+    page_response::cached(&app, cx, Coding::accepted(&headers), event, kind, render).await
+}
+
+/// A representation of this event, for the page cache.
+pub fn rendered(found: &Read<EventView>, body: Vec<u8>) -> Rendered {
+    let EventView { event, sale, .. } = &found.value;
+    let until = sale.as_ref().and_then(|sale| sale.until);
+    let shows = [found.revision.index, sale.as_ref().map_or(0, |sale| sale.index)];
+    Rendered { body, version: Some(event.version), public: event.status != EventStatus::Draft, until, shows, age_ms: found.age_ms }
+}
+
+/// The first media type in the `Accept` header.
+fn preferred_type(headers: &HeaderMap) -> Option<&str> {
+    Some(headers.get(header::ACCEPT)?.to_str().ok()?.split([',', ';']).next()?.trim())
+}
+
+/// An event.
+#[derive(Serialize, JsonSchema)]
+pub struct EventOut<'a> {
+    #[schemars(extend("const" = "event"))]
+    object: &'static str,
+    id: Text<EventId>,
+    name: &'a str,
+    description: &'a str,
+    category: &'a str,
+    status: Named<PublicStatus>,
+    starts_at: Rfc3339,
+    time_zone: &'a str,
+    /// The start in the local time of the event's city, with the offset from UTC.
+    #[schemars(with = "Rfc3339")]
+    starts_local: LocalTime,
+    /// When the event ends, if that is known.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ends_at: Option<Rfc3339>,
+    /// The start before the event was postponed.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    previous_start: Option<Rfc3339>,
+    /// Whether the event is postponed to a date that is not known yet. `starts_at` is then the old start, and the doors, the end of the
+    /// sale and other times that follow the start are in the distant future.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    date_unknown: bool,
+    venue: Ref<VenueId, VenueOut<'a>>,
+    performers: Vec<Ref<PerformerId, PerformerOut<'a>>>,
+    layout: Text<PlanHash>,
+    /// The current prices.
+    prices: Vec<PriceOut>,
+    /// Whether a price can change by itself. GET /event/{id}/price has the details.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    moving_prices: bool,
+    /// The price policies of a draft, by level.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pricing: Vec<PricePolicyOut>,
+    /// What buyers can choose at checkout, besides the full price.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    ticket_types: Vec<TicketTypeOut<'a>>,
+    /// The rate of the tax that the prices include, in basis points.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    tax_bps: Option<u32>,
+    /// Whether the sale opens by itself.
+    open_sale: bool,
+    per_user_limit: u32,
+    lapses_max: u32,
+    hold_ttl_s: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    offer_ttl_s: Option<u64>,
+    orphan_rule: bool,
+    refunds: PolicyOut,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    on_sale_at: Option<Rfc3339>,
+    sales_end_at: Rfc3339,
+    entry: EntryOut,
+    /// Images, the main one first. If there are none, show the poster.
+    images: Vec<ImageOut>,
+    /// A generated drawing for the event.
+    poster: String,
+    /// The organiser's choice, or one that follows from the name.
+    palette: Named<Palette>,
+    colors: Colors,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    organiser: Option<OrganiserJson>,
+    /// The minimum age, in years.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    min_age: Option<u8>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    sale: Option<SaleOut>,
+    version: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    revision: Option<Text<Revision>>,
+}
+
+/// The public status of an event.
+#[derive(Clone, Copy, IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case")]
+enum PublicStatus {
+    Draft,
+    Published,
+    Cancelled,
+    /// Published, and moved to another start.
+    Postponed,
+}
+
+impl PublicStatus {
+    fn of(event: &Event) -> Self {
+        match event.status {
+            EventStatus::Draft => Self::Draft,
+            EventStatus::Published if event.previous_start.is_some() || event.is_undated => Self::Postponed,
+            EventStatus::Published => Self::Published,
+            EventStatus::Cancelled => Self::Cancelled,
+        }
+    }
+}
+
+#[derive(Serialize, JsonSchema)]
+#[serde(untagged, bound = "I: std::fmt::Display, O: Serialize")]
+#[schemars(bound = "Text<I>: JsonSchema, O: JsonSchema", inline)]
+enum Ref<I, O> {
+    Id(Text<I>),
+    Whole(O),
+}
+
+#[derive(Serialize, JsonSchema)]
+struct PriceOut {
+    level: usize,
+    #[serde(flatten)]
+    price: MoneyOut,
+}
+
+#[derive(Serialize, JsonSchema)]
+struct SaleOut {
+    state: Named<SaleStage>,
+    /// Send it with each hold.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    sale_round: Option<Text<SaleRound>>,
+    /// Whether buyers must enter from the event's queue: GET /event/{id}/queue.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    queue: bool,
+    available: u32,
+    held: u32,
+    sold: u32,
+    capacity: u32,
+    /// The number of numbered seats. The rest of the capacity is in areas.
+    seats: u32,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    from_price: Option<MoneyOut>,
+}
+
+impl SaleOut {
+    fn new(sale: &SaleView, currency: Currency) -> Self {
+        Self {
+            state: Named(sale.stage),
+            sale_round: sale.round.map(Text),
+            queue: sale.has_queue,
+            available: sale.available,
+            held: sale.held,
+            sold: sale.sold,
+            capacity: sale.capacity,
+            seats: sale.seats,
+            from_price: sale.from_price.map(|amount| money(amount, currency)),
+        }
+    }
+}
+
+impl<'a> EventOut<'a> {
+    /// An event. `expand` selects the references that are included as whole objects.
+    pub fn new(view: &'a EventView, expand: Expand) -> Self {
+        let event = &view.event;
+        let (currency, palette) = (event.terms.currency, palette::of(event));
+        let performers = if expand.performers && view.performers.len() == event.performers.len() {
+            view.performers.iter().map(|performer| Ref::Whole(PerformerOut::new(performer))).collect()
+        } else {
+            event.performers.iter().map(|&performer| Ref::Id(Text(performer))).collect()
+        };
+        Self {
+            object: "event",
+            id: Text(event.id),
+            name: &event.name,
+            description: &event.description,
+            category: &event.category,
+            status: Named(PublicStatus::of(event)),
+            starts_at: Rfc3339(event.starts_at),
+            time_zone: &view.venue.time_zone,
+            starts_local: LocalTime::new(event.starts_at, &view.venue.time_zone),
+            ends_at: event.ends_at().map(Rfc3339),
+            previous_start: event.previous_start.map(Rfc3339),
+            date_unknown: event.is_undated,
+            venue: if expand.venue { Ref::Whole(VenueOut::new(&view.venue)) } else { Ref::Id(Text(event.venue)) },
+            performers,
+            layout: Text(event.plan),
+            prices: present_prices(view)
+                .iter()
+                .enumerate()
+                .map(|(level, &amount)| PriceOut { level, price: money(amount, currency) })
+                .collect(),
+            moving_prices: view.sale.as_ref().map_or(!event.terms.pricing.is_empty(), |sale| sale.has_moving_prices),
+            pricing: event.terms.pricing.iter().filter(|_| event.status == EventStatus::Draft).map(PricePolicyOut::new).collect(),
+            ticket_types: event.terms.ticket_types.iter().map(TicketTypeOut::new).collect(),
+            tax_bps: event.tax_bps,
+            open_sale: !event.terms.opens_by_hand,
+            per_user_limit: event.terms.per_user_limit,
+            lapses_max: event.terms.lapses_max,
+            hold_ttl_s: event.terms.hold_ttl.0 / 1000,
+            offer_ttl_s: event.terms.offer_ttl.map(|ttl| ttl.0 / 1000),
+            orphan_rule: event.terms.orphan_rule,
+            refunds: PolicyOut::new(event),
+            on_sale_at: event.terms.opens_at.map(Rfc3339),
+            sales_end_at: Rfc3339(event.sales_end()),
+            entry: EntryOut::new(event),
+            images: event.images.iter().map(|&image| ImageOut::new(image, &view.media_base)).collect(),
+            poster: format!("/event/{}/poster.svg", event.id),
+            palette: Named(palette),
+            colors: Colors::of(palette),
+            organiser: event.organiser.as_ref().map(|known| OrganiserJson { name: known.name.clone(), email: known.email.clone() }),
+            min_age: event.min_age,
+            sale: view.sale.as_ref().map(|sale| SaleOut::new(sale, currency)),
+            version: event.version,
+            revision: None,
+        }
+    }
+
+    /// Adds the revision that wrote the event.
+    pub fn at(mut self, revision: Revision) -> Self {
+        self.revision = Some(Text(revision));
+        self
+    }
+}
+
+/// The present prices of an event, as far as this node knows its sale.
+pub fn present_prices(view: &EventView) -> &[u64] {
+    let moving = view.sale.as_ref().map(|sale| &*sale.prices).filter(|prices| !prices.is_empty());
+    moving.unwrap_or(&view.event.terms.prices)
+}
+
+/// A time in RFC 3339 with the offset of a time zone. In UTC if the zone is unknown.
+pub struct LocalTime {
+    at: Timestamp,
+    zone: Option<TimeZone>,
+}
+
+impl LocalTime {
+    /// A time in an IANA time zone.
+    pub fn new(at: Timestamp, zone: &str) -> Self {
+        Self { at, zone: TimeZone::get(zone).ok() }
+    }
+}
+
+impl fmt::Display for LocalTime {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let at = i64::try_from(self.at.0).ok().and_then(|micros| jiff::Timestamp::from_microsecond(micros).ok());
+        match (at, &self.zone) {
+            (Some(at), Some(zone)) => at.display_with_offset(zone.to_offset(at)).fmt(f),
+            _ => Rfc3339(self.at).fmt(f),
+        }
+    }
+}
+
+impl Serialize for LocalTime {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(self)
+    }
+}
+
+/// An image of an event.
+#[derive(Serialize, JsonSchema)]
+struct ImageOut {
+    id: Text<MediaHash>,
+    /// URL of the image. `?width=` with 320, 640 or 1280 returns a smaller version.
+    url: String,
+}
+
+impl ImageOut {
+    /// An image. `base` is the start of its URL.
+    fn new(image: MediaHash, base: &str) -> Self {
+        Self { id: Text(image), url: format!("{base}/media/{image}") }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_show_is_at_eight_in_its_city_in_winter_and_in_summer() {
+        let local = |text: &str, zone: &str| {
+            let at = text.parse::<jiff::Timestamp>().unwrap().as_microsecond();
+            LocalTime::new(Timestamp(u64::try_from(at).unwrap()), zone).to_string()
+        };
+        assert_eq!(local("2031-01-15T19:00:00Z", "Europe/Berlin"), "2031-01-15T20:00:00+01:00");
+        assert_eq!(local("2031-07-15T18:00:00Z", "Europe/Berlin"), "2031-07-15T20:00:00+02:00");
+        assert_eq!(local("2031-07-16T00:00:00Z", "America/New_York"), "2031-07-15T20:00:00-04:00");
+        assert_eq!(local("2031-07-15T14:30:00Z", "Asia/Kolkata"), "2031-07-15T20:00:00+05:30");
+        // This hour occurs twice in the night in which the clocks go back.
+        assert_eq!(local("2031-10-26T00:30:00Z", "Europe/Berlin"), "2031-10-26T02:30:00+02:00");
+        assert_eq!(local("2031-10-26T01:30:00Z", "Europe/Berlin"), "2031-10-26T02:30:00+01:00");
+        assert_eq!(local("2031-07-15T18:00:00Z", "Nowhere/Land"), "2031-07-15T18:00:00Z");
+    }
+}

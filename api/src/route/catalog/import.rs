@@ -1,0 +1,292 @@
+//! Import of many events in one request.
+
+mod file;
+
+use axum::extract::State;
+use axum::http::{HeaderMap, header};
+use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::limits::{DESCRIPTION_CHARS_MAX, EVENT_DURATION_MAX, LABEL_CHARS_MAX, NAME_CHARS_MAX, PERFORMERS_MAX, PRICE_MAX};
+use boxoffice_ledger::time::{Millis, Timestamp};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use super::event_body::{PER_USER, PER_USER_MAX};
+use crate::backend::{Caller, Context, ImportItem, ImportOutcome, ImportPlace, ImportTally, Problem};
+use crate::endpoint::extract::{Json, Query, RawBody};
+use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
+use crate::endpoint::{BodyKind, COORDINATOR, EVENTS, Routes};
+use crate::http::check::Check;
+use crate::http::error::HttpProblem;
+use crate::http::json::Text;
+use crate::state::App;
+use file::{FileQuery, SkipOut, Upload};
+
+/// Most events in one request.
+const EVENTS_MAX: usize = 500;
+/// Largest body, in bytes.
+const IMPORT_BYTES_MAX: usize = 2 * 1024 * 1024;
+/// Longest key, in characters.
+const KEY_CHARS_MAX: usize = 300;
+/// Largest capacity of a venue without numbered seats.
+const CAPACITY_MAX: u64 = 1_000_000;
+
+pub fn routes(routes: &mut Routes) {
+    routes
+        .post("/event/import", COORDINATOR, EVENTS, import)
+        .body_max(IMPORT_BYTES_MAX)
+        .body_kind(BodyKind::JsonOrCsv)
+        .summary("importEvents", "Import events")
+        .description(
+            "Creates events that do not exist yet, with their venues and performers. `key` is the id of an event at its source and \
+             identifies it permanently. Existing events are not changed. Each event has its own result.\n\n\
+             The body can also be a file with at most 500 events: CSV, or JSON from conference-data, the New York Philharmonic's \
+             archive or openfootball. The query supplies what the file lacks. CSV needs the columns `name`, `start` (in the venue's \
+             local time), `venue`, `city`, `country` or `time_zone`, `capacity`, `price` (such as 25.00 or 25,00) and `currency`. It \
+             may have `end`, `description`, `category`, `performers` and `key`. Entries that cannot be read are in `skipped`. If none \
+             can be read, the response is 422.",
+        )
+        .request(json!({"events": [{
+            "key": "season-2031:14934", "name": "An Evening of Quartets", "starts_at": "2031-05-01T19:30:00+02:00",
+            "venue": {"name": "Old Hall", "city": "Berlin", "country": "DE", "time_zone": "Europe/Berlin", "capacity": 450},
+            "performers": [{"name": "The Quartet", "genre": "string quartet"}], "currency": "EUR", "price": 4500,
+        }]}))
+        .response(200, "The result for each event.")
+        .written();
+}
+
+async fn import(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+    headers: HeaderMap,
+    Query(query): Query<FileQuery>,
+    RawBody(bytes): RawBody,
+    json: HttpResult<Json<ImportBody>>,
+) -> JsonResult<ImportOut<'static>> {
+    let options = query.options()?;
+    let is_csv = headers.get(header::CONTENT_TYPE).is_some_and(|kind| kind.as_bytes().to_ascii_lowercase().starts_with(b"text/"));
+    let mut body = match json {
+        Ok(Json(body)) => Upload { events: body.events, ..Upload::default() },
+        Err(problem) => file::read(bytes, options, (!is_csv).then_some(problem)).await?,
+    };
+    if body.events.is_empty() || body.events.len() > EVENTS_MAX {
+        return Err(HttpProblem::field("/events", "out_of_range", format!("must contain 1 to {EVENTS_MAX} events")));
+    }
+    let keys: Vec<String> = body.events.iter().map(|event| event.key.trim().to_owned()).collect();
+    let (mut items, mut wrong) = (Vec::new(), Vec::new());
+    for (number, event) in std::mem::take(&mut body.events).into_iter().enumerate() {
+        let repeated = keys[..number].contains(&keys[number]);
+        match item(event, repeated, app.now()) {
+            Ok(item) => items.push(item),
+            Err(problems) => wrong.push((number, problems)),
+        }
+    }
+    let mut done = app.backend.import_events(cx, caller, items).await?;
+    // Ascending positions, so that each insertion restores the order of the request.
+    for (number, problems) in wrong {
+        done.value.outcomes.insert(number, ImportOutcome::Refused(problems));
+    }
+    let report = &done.value;
+    Ok(JsonResponse::written(&done, ImportOut::new(&keys, &body, &report.outcomes, report.venues, report.performers)))
+}
+
+/// Checks one event of the request. The pointers in problems are relative to the event.
+fn item(body: ImportEventBody, repeated: bool, now: Timestamp) -> Result<ImportItem, Vec<Problem>> {
+    let mut check = Check::default();
+    if repeated {
+        check.add_problem("/key", "duplicate", "another event in this request has the same key");
+    }
+    let currency = check.currency("/currency", &body.currency);
+    check.range("/price", body.price, 0, PRICE_MAX);
+    check.range("/per_user_limit", u64::from(body.per_user_limit.unwrap_or(0)), 0, PER_USER_MAX.into());
+    let performers = body.performers.unwrap_or_default();
+    if performers.len() > PERFORMERS_MAX {
+        check.add_problem("/performers", "too_many", format!("must contain at most {PERFORMERS_MAX} performers"));
+    }
+    let mut named = Vec::new();
+    for (at, performer) in performers.iter().take(PERFORMERS_MAX).enumerate() {
+        let name = check.line(&format!("/performers/{at}/name"), &performer.name, NAME_CHARS_MAX);
+        let genre = performer.genre.as_deref().unwrap_or_default();
+        named.push((name, check.optional_line(&format!("/performers/{at}/genre"), genre, LABEL_CHARS_MAX)));
+    }
+    let (key, name) = (check.line("/key", &body.key, KEY_CHARS_MAX), check.line("/name", &body.name, NAME_CHARS_MAX));
+    let description = check.lines("/description", body.description.as_deref().unwrap_or_default(), DESCRIPTION_CHARS_MAX);
+    let category = check.optional_line("/category", body.category.as_deref().unwrap_or_default(), LABEL_CHARS_MAX);
+    let (place, starts_at) = (place(&mut check, &body.venue), check.future("/starts_at", &body.starts_at, now));
+    let duration = body.ends_at.as_deref().map(|text| duration(&mut check, starts_at, text));
+    check.found()?;
+    Ok(ImportItem {
+        key,
+        name,
+        description,
+        category,
+        place,
+        performers: named,
+        starts_at,
+        duration,
+        // An invalid currency was refused above.
+        currency: currency.ok_or_else(Vec::new)?,
+        price: body.price,
+        per_user_limit: body.per_user_limit.unwrap_or(PER_USER),
+    })
+}
+
+fn duration(check: &mut Check, starts_at: Timestamp, ends_at: &str) -> Millis {
+    let ends_at = check.timestamp("/ends_at", ends_at);
+    let duration = ends_at.since(starts_at);
+    // A time that is not valid reads as 0, and already has its problem.
+    if starts_at.min(ends_at) > Timestamp(0) && (duration == Millis(0) || duration > EVENT_DURATION_MAX) {
+        check.add_problem("/ends_at", "out_of_range", "must be after the start, by at most 366 days");
+    }
+    duration
+}
+
+fn place(check: &mut Check, venue: &ImportVenueBody) -> ImportPlace {
+    let country = venue.country.clone().unwrap_or_default();
+    if !(country.is_empty() || (country.len() == 2 && country.bytes().all(|byte| byte.is_ascii_uppercase()))) {
+        check.add_problem("/venue/country", "invalid", "must be an ISO 3166 alpha-2 code such as DE");
+    }
+    if jiff::tz::TimeZone::get(&venue.time_zone).is_err() {
+        check.add_problem("/venue/time_zone", "unknown_time_zone", "must be an IANA time zone such as America/New_York");
+    }
+    check.range("/venue/capacity", venue.capacity.into(), 1, CAPACITY_MAX);
+    ImportPlace {
+        name: check.line("/venue/name", &venue.name, NAME_CHARS_MAX),
+        city: check.optional_line("/venue/city", &venue.city, LABEL_CHARS_MAX),
+        country,
+        time_zone: venue.time_zone.clone(),
+        capacity: venue.capacity,
+    }
+}
+
+/// Events to import. Existing events are not changed.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct ImportBody {
+    /// At most 500.
+    #[schemars(length(min = 1, max = 500))]
+    events: Vec<ImportEventBody>,
+}
+
+/// An event with its key at the source.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct ImportEventBody {
+    /// Id of the event at its source, at most 300 characters. Together with the caller, it identifies the event permanently.
+    key: String,
+    /// The name that buyers see.
+    name: String,
+    /// The description that buyers see.
+    description: Option<String>,
+    /// Such as "concert".
+    category: Option<String>,
+    /// The venue is found by name and city, or created.
+    venue: ImportVenueBody,
+    /// Performers are found by name, or created; at most 32.
+    performers: Option<Vec<ImportPerformerBody>>,
+    /// RFC 3339 with an offset from UTC.
+    starts_at: String,
+    /// When the event ends, in the same form.
+    ends_at: Option<String>,
+    /// ISO 4217 code.
+    currency: String,
+    /// Price of every place, in minor units.
+    price: u64,
+    /// Most tickets per user; 0 = no limit.
+    per_user_limit: Option<u32>,
+}
+
+/// A venue without numbered seats.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct ImportVenueBody {
+    /// The name that buyers see.
+    name: String,
+    /// City.
+    city: String,
+    /// ISO 3166 alpha-2 code.
+    country: Option<String>,
+    /// IANA name.
+    time_zone: String,
+    /// Number of places.
+    capacity: u32,
+}
+
+/// A performer.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct ImportPerformerBody {
+    /// The name that buyers see.
+    name: String,
+    /// Such as "orchestra".
+    genre: Option<String>,
+}
+
+/// The result of an import.
+#[derive(Serialize, JsonSchema)]
+struct ImportOut<'a> {
+    #[schemars(extend("const" = "import"))]
+    object: &'static str,
+    created: usize,
+    existing: usize,
+    refused: usize,
+    venues: ImportTally,
+    performers: ImportTally,
+    data: Vec<ImportEventOut<'a>>,
+    /// The entries of a file that could not be read, at most 1,000. They are not in `data`.
+    skipped: &'a [SkipOut],
+    /// What else was left out of a file, such as unknown columns.
+    warnings: &'a [String],
+}
+
+/// The result for one event.
+#[derive(Serialize, JsonSchema)]
+struct ImportEventOut<'a> {
+    key: &'a str,
+    /// Where the event is in a file: a JSON pointer, or "line 3".
+    #[serde(skip_serializing_if = "Option::is_none")]
+    source: Option<&'a str>,
+    #[schemars(extend("enum" = ["created", "existing", "refused"]))]
+    status: &'static str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    id: Option<Text<EventId>>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    errors: Vec<ImportProblemOut<'a>>,
+}
+
+/// A problem with an event.
+#[derive(Serialize, JsonSchema)]
+struct ImportProblemOut<'a> {
+    pointer: &'a str,
+    code: &'a str,
+    detail: &'a str,
+}
+
+impl<'a> ImportOut<'a> {
+    /// The results for these keys.
+    fn new(keys: &'a [String], upload: &'a Upload, outcomes: &'a [ImportOutcome], venues: ImportTally, performers: ImportTally) -> Self {
+        let count = |test: fn(&ImportOutcome) -> bool| outcomes.iter().filter(|outcome| test(outcome)).count();
+        Self {
+            object: "import",
+            created: count(|outcome| matches!(outcome, ImportOutcome::Created(_))),
+            existing: count(|outcome| matches!(outcome, ImportOutcome::Existing(_))),
+            refused: count(|outcome| matches!(outcome, ImportOutcome::Refused(_))),
+            venues,
+            performers,
+            data: keys.iter().zip(outcomes).enumerate().map(|(at, (key, outcome))| event(key, upload.sources.get(at), outcome)).collect(),
+            skipped: &upload.skipped,
+            warnings: &upload.warnings,
+        }
+    }
+}
+
+fn event<'a>(key: &'a str, source: Option<&'a String>, outcome: &'a ImportOutcome) -> ImportEventOut<'a> {
+    let problem = |problem: &'a Problem| ImportProblemOut { pointer: &problem.pointer, code: problem.code, detail: &problem.detail };
+    let (status, id, errors) = match outcome {
+        ImportOutcome::Created(id) => ("created", Some(Text(*id)), Vec::new()),
+        ImportOutcome::Existing(id) => ("existing", Some(Text(*id)), Vec::new()),
+        ImportOutcome::Refused(problems) => ("refused", None, problems.iter().map(problem).collect()),
+    };
+    ImportEventOut { key, source: source.map(String::as_str), status, id, errors }
+}

@@ -1,0 +1,75 @@
+//! The events that the caller manages, with their figures.
+
+use axum::extract::State;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::events::EventOut;
+use crate::backend::{Caller, Context, ManagedEvent, When};
+use crate::endpoint::extract::{Paging, Query};
+use crate::endpoint::response::{JsonResponse, JsonResult};
+use crate::endpoint::{COORDINATOR, EVENTS, Routes};
+use crate::http::error::HttpProblem;
+use crate::http::json::{Expand, ListOut, MoneyOut, money};
+use crate::state::App;
+
+pub fn routes(routes: &mut Routes) {
+    routes
+        .get("/user/event", COORDINATOR, EVENTS, list)
+        .summary("listManagedEvents", "List the events that the caller manages")
+        .description(
+            "Includes drafts and cancelled events. Upcoming events come first, the next one first. Then past ones, the last first.",
+        )
+        .response(200, "A page of events, with their venues and figures.")
+        .read()
+        .paged();
+}
+
+#[derive(Deserialize, JsonSchema)]
+struct WhenQuery {
+    /// An event is past when its doors have closed. Drafts are always upcoming.
+    #[schemars(extend("enum" = ["upcoming", "past"]))]
+    when: Option<String>,
+}
+
+async fn list(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+    paging: Paging,
+    Query(query): Query<WhenQuery>,
+) -> JsonResult<ListOut<ManagedEventOut<'static>>> {
+    let when = match query.when.as_deref() {
+        None => None,
+        Some("upcoming") => Some(When::Upcoming),
+        Some("past") => Some(When::Past),
+        Some(_) => return Err(HttpProblem::field("?when", "invalid", "must be upcoming or past")),
+    };
+    let found = app.backend.managed_events(cx, caller, when, paging.limit, paging.cursor()).await?;
+    Ok(JsonResponse::page(&found, &paging, ManagedEventOut::new))
+}
+
+/// An event with the figures that only its staff see.
+#[derive(Serialize, JsonSchema)]
+struct ManagedEventOut<'a> {
+    #[serde(flatten)]
+    event: EventOut<'a>,
+    /// What buyers paid and did not get back.
+    revenue: MoneyOut,
+    /// The number of orders with a failed refund that is still owed. GET /event/{id}/sale lists them.
+    failed_refunds: usize,
+    /// The number of orders with an undecided dispute.
+    open_disputes: usize,
+}
+
+impl<'a> ManagedEventOut<'a> {
+    fn new(managed: &'a ManagedEvent) -> Self {
+        let ManagedEvent { view, revenue, failed_refunds, open_disputes } = managed;
+        Self {
+            event: EventOut::new(view, Expand { venue: true, ..Expand::default() }),
+            revenue: money(*revenue, view.event.terms.currency),
+            failed_refunds: *failed_refunds,
+            open_disputes: *open_disputes,
+        }
+    }
+}

@@ -1,0 +1,137 @@
+//! Performers.
+
+use std::sync::Arc;
+
+use axum::extract::State;
+use boxoffice_ledger::command::Performer;
+use boxoffice_ledger::ids::PerformerId;
+use boxoffice_ledger::limits::{LABEL_CHARS_MAX, NAME_CHARS_MAX};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use crate::backend::{Context, PerformerInput, Revision, WriteContext, Written};
+use crate::endpoint::extract::{IfMatch, Json, Paging, Path};
+use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
+use crate::endpoint::{COORDINATOR, EVENTS, NO_SCOPE, PUBLIC, Routes};
+use crate::http::check::Check;
+use crate::http::error::Code::{FieldFrozen, PreconditionRequired, VersionMismatch, WrongState};
+use crate::http::json::{LINE, ListOut, Text};
+use crate::state::App;
+
+pub fn routes(routes: &mut Routes) {
+    routes
+        .get("/performer", PUBLIC, NO_SCOPE, list)
+        .summary("listPerformers", "List performers")
+        .response(200, "A page of performers.")
+        .read()
+        .paged();
+    routes
+        .get("/performer/{id}", PUBLIC, NO_SCOPE, show)
+        .summary("getPerformer", "Retrieve a performer")
+        .response(200, "The performer.")
+        .read()
+        .etag();
+    routes
+        .post("/performer", COORDINATOR, EVENTS, create)
+        .summary("createPerformer", "Create a performer")
+        .description("`name` is required.")
+        .request(json!({"name": "The Midnight Radio", "genre": "Rock"}))
+        .response(201, "The performer.")
+        .written()
+        .location()
+        .etag()
+        .problems(&[WrongState]);
+    routes
+        .patch("/performer/{id}", COORDINATOR, EVENTS, change)
+        .summary("changePerformer", "Update a performer")
+        .request(json!({"genre": "Folk"}))
+        .response(200, "The performer.")
+        .written()
+        .etag()
+        .problems(&[VersionMismatch, PreconditionRequired, FieldFrozen, WrongState]);
+}
+
+async fn list(State(app): State<App>, cx: Context, paging: Paging) -> JsonResult<ListOut<PerformerOut<'static>>> {
+    let found = app.backend.performers(cx, paging.limit, paging.cursor()).await?;
+    Ok(JsonResponse::page(&found, &paging, |performer| PerformerOut::new(performer)).cacheable())
+}
+
+async fn show(State(app): State<App>, cx: Context, Path(performer): Path<PerformerId>) -> JsonResult<PerformerOut<'static>> {
+    let found = app.backend.performer(cx, performer).await?;
+    Ok(JsonResponse::read(&found, PerformerOut::new(&found.value)).etag(found.value.version).cacheable())
+}
+
+async fn create(State(app): State<App>, write: WriteContext, Json(body): Json<PerformerBody>) -> JsonResult<PerformerOut<'static>> {
+    let done = app.backend.put_performer(write, None, input(&body, true)?).await?;
+    Ok(written(&done).created(format!("/performer/{}", done.value.id)))
+}
+
+async fn change(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(performer): Path<PerformerId>,
+    IfMatch(version): IfMatch,
+    Json(body): Json<PerformerBody>,
+) -> JsonResult<PerformerOut<'static>> {
+    Ok(written(&app.backend.put_performer(write, Some((performer, version)), input(&body, false)?).await?))
+}
+
+fn written(done: &Written<Arc<Performer>>) -> JsonResponse<PerformerOut<'static>> {
+    JsonResponse::written(done, PerformerOut::new(&done.value).at(done.revision)).etag(done.value.version)
+}
+
+fn input(body: &PerformerBody, is_new: bool) -> HttpResult<PerformerInput> {
+    let mut check = Check::default();
+    if is_new && body.name.is_none() {
+        check.add_problem("/name", "missing", "is required for a new performer");
+    }
+    let input = PerformerInput {
+        name: body.name.as_deref().map(|text| check.line("/name", text, NAME_CHARS_MAX)),
+        genre: body.genre.as_deref().map(|text| check.optional_line("/genre", text, LABEL_CHARS_MAX)),
+    };
+    check.done()?;
+    Ok(input)
+}
+
+/// A performer.
+#[derive(Serialize, JsonSchema)]
+pub struct PerformerOut<'a> {
+    #[schemars(extend("const" = "performer"))]
+    object: &'static str,
+    id: Text<PerformerId>,
+    name: &'a str,
+    genre: &'a str,
+    version: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    revision: Option<Text<Revision>>,
+}
+
+impl<'a> PerformerOut<'a> {
+    pub fn new(performer: &'a Performer) -> Self {
+        Self {
+            object: "performer",
+            id: Text(performer.id),
+            name: &performer.name,
+            genre: &performer.genre,
+            version: performer.version,
+            revision: None,
+        }
+    }
+
+    /// Adds the revision that wrote the performer.
+    pub fn at(mut self, revision: Revision) -> Self {
+        self.revision = Some(Text(revision));
+        self
+    }
+}
+
+/// Body of `POST /performer` and `PATCH /performer/{id}`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct PerformerBody {
+    #[schemars(length(max = NAME_CHARS_MAX), pattern(LINE))]
+    name: Option<String>,
+    #[schemars(length(max = LABEL_CHARS_MAX))]
+    genre: Option<String>,
+}

@@ -1,0 +1,392 @@
+//! Venues and their seating plans.
+
+use std::sync::Arc;
+
+use axum::extract::State;
+use axum::http::StatusCode;
+use boxoffice_import::{Fix, ImportError, Imported, Problems, UnknownFix};
+use boxoffice_ledger::command::Venue;
+use boxoffice_ledger::ids::{PlanHash, VenueId};
+use boxoffice_ledger::limits::{LABEL_CHARS_MAX, NAME_CHARS_MAX, STREET_ADDRESS_CHARS_MAX};
+use bytes::Bytes;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use crate::backend::{Caller, Context, Problem, Revision, VenueInput, WriteContext, Written};
+use crate::endpoint::extract::{ClientAddress, IfMatch, Json, Paging, Path, Query, RawBody};
+use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
+use crate::endpoint::schemas::SchemaOf;
+use crate::endpoint::{COORDINATOR, EVENTS, NO_SCOPE, PUBLIC, Routes};
+use crate::http::check::Check;
+use crate::http::error::Code::{FieldFrozen, PreconditionRequired, VersionMismatch, WrongState};
+use crate::http::error::{Code, HttpProblem};
+use crate::http::json::{LINE, ListOut, Text};
+use crate::http::text;
+use crate::state::App;
+
+/// Longest correction that can be proposed to the owner of a venue, in characters.
+const CORRECTION_CHARS_MAX: usize = 2_000;
+
+pub fn routes(routes: &mut Routes) {
+    let plan: SchemaOf = |_| {
+        json!({
+            "type": "object",
+            "description": "A layout, a pretix seating plan, a seats.io chart, or the size of a plan to generate: `{\"standing\": \
+                            {\"capacity\": 500}}`, and likewise `hall` or `bowl`. A layout has the form that `GET /layout/{hash}` \
+                            returns, but needs only `sections` or `areas`. Its seats are `[name, level, x, y]`, optionally with the \
+                            kind `accessible`, `companion` or `restricted`. In every format, the positions decide the order of the \
+                            seats and the aisles: leave out one seat to draw an aisle. Errors are listed with JSON pointers.",
+        })
+    };
+    routes.get("/venue", PUBLIC, NO_SCOPE, list).summary("listVenues", "List venues").response(200, "A page of venues.").read().paged();
+    routes.get("/venue/{id}", PUBLIC, NO_SCOPE, show).summary("getVenue", "Retrieve a venue").response(200, "The venue.").read().etag();
+    routes
+        .post("/venue", COORDINATOR, EVENTS, create)
+        .summary("createVenue", "Create a venue")
+        .description("`name`, `city` and `time_zone` are required.")
+        .request(json!({"name": "Arena North", "city": "Bergen", "country": "NO", "time_zone": "Europe/Oslo"}))
+        .response(201, "The venue.")
+        .written()
+        .location()
+        .etag()
+        .problems(&[WrongState]);
+    routes
+        .patch("/venue/{id}", COORDINATOR, EVENTS, change)
+        .summary("changeVenue", "Update a venue")
+        .request(json!({"name": "Arena North West"}))
+        .response(200, "The venue.")
+        .written()
+        .etag()
+        .problems(&[VersionMismatch, PreconditionRequired, FieldFrozen, WrongState]);
+    routes
+        .post("/venue/{id}/correction", COORDINATOR, EVENTS, propose_correction)
+        .summary("proposeCorrection", "Propose a correction to a venue")
+        .description(
+            "Every coordinator can create events at a venue, but only its owner and operators can change it. The owner gets the proposal \
+             by e-mail.",
+        )
+        .request(json!({"text": "The hall is called Gro\u{df}er Saal now."}))
+        .response(202, "The proposal is mailed to the owner.");
+    routes
+        .post("/venue/{id}/plan", COORDINATOR, EVENTS, put_plan)
+        .body_max(boxoffice_import::UPLOAD_BYTES_MAX)
+        .summary("putPlan", "Upload the seating plan of a venue")
+        .description("Existing events keep the plan that they were created with.")
+        .request_schema(plan)
+        .request(json!({
+            "name": "Hall", "categories": [{"name": "Stalls", "color": "#7f4a91"}],
+            "zones": [{"name": "A", "position": {"x": 0, "y": 0}, "rows": [{
+                "row_number": "1", "position": {"x": 0, "y": 0},
+                "seats": [{"seat_number": "1", "category": "Stalls", "position": {"x": 0, "y": 0}}],
+            }]}],
+        }))
+        .response(201, "The venue, with warnings about the plan.")
+        .written()
+        .etag()
+        .problems(&[WrongState]);
+}
+
+/// The route for plans that belong to no venue.
+pub fn layout_routes(routes: &mut Routes) {
+    routes
+        .post("/layout", COORDINATOR, EVENTS, put_layout)
+        .no_idempotency_key()
+        .body_max(boxoffice_import::UPLOAD_BYTES_MAX)
+        .summary("createLayout", "Upload a seating plan for events")
+        .description("Use its id as the `plan` of an event. The same plan always gets the same id.")
+        .request_schema(|_| json!({"type": "object", "description": "A plan in any format of POST /venue/{id}/plan."}))
+        .request(json!({"standing": {"capacity": 500}}))
+        .response(201, "The layout, with warnings about the plan.")
+        .location();
+}
+
+async fn list(State(app): State<App>, cx: Context, paging: Paging) -> JsonResult<ListOut<VenueOut<'static>>> {
+    let found = app.backend.venues(cx, paging.limit, paging.cursor()).await?;
+    Ok(JsonResponse::page(&found, &paging, |venue| VenueOut::new(venue)).cacheable())
+}
+
+async fn show(State(app): State<App>, cx: Context, Path(venue): Path<VenueId>) -> JsonResult<VenueOut<'static>> {
+    let found = app.backend.venue(cx, venue).await?;
+    Ok(JsonResponse::read(&found, VenueOut::new(&found.value)).etag(found.value.version).cacheable())
+}
+
+async fn create(State(app): State<App>, write: WriteContext, Json(body): Json<VenueBody>) -> JsonResult<VenueOut<'static>> {
+    let done = app.backend.put_venue(write, None, checked(&body, true)?).await?;
+    Ok(written(&done).created(format!("/venue/{}", done.value.id)))
+}
+
+async fn change(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(venue): Path<VenueId>,
+    IfMatch(version): IfMatch,
+    Json(body): Json<VenueBody>,
+) -> JsonResult<VenueOut<'static>> {
+    Ok(written(&app.backend.put_venue(write, Some((venue, version)), checked(&body, false)?).await?))
+}
+
+fn written(done: &Written<Arc<Venue>>) -> JsonResponse<VenueOut<'static>> {
+    JsonResponse::written(done, VenueOut::new(&done.value).at(done.revision)).etag(done.value.version)
+}
+
+async fn propose_correction(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+    ClientAddress(from): ClientAddress,
+    Path(venue): Path<VenueId>,
+    Json(body): Json<CorrectionBody>,
+) -> HttpResult<StatusCode> {
+    let mut check = Check::default();
+    let text = check.lines("/text", &body.text, CORRECTION_CHARS_MAX);
+    if text.is_empty() {
+        check.add_problem("/text", "empty", "must describe the error and the correct value");
+    }
+    check.done()?;
+    app.limits.mail_for("correction", &venue.to_string(), from)?;
+    app.backend.propose_correction(cx, caller, venue, text).await?;
+    Ok(StatusCode::ACCEPTED)
+}
+
+#[derive(Deserialize, JsonSchema)]
+struct PlanQuery {
+    /// Correct errors in the upload automatically.
+    #[schemars(extend("enum" = ["none", "renumber"]))]
+    fix: Option<String>,
+}
+
+async fn put_plan(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(venue): Path<VenueId>,
+    Query(query): Query<PlanQuery>,
+    RawBody(body): RawBody,
+) -> JsonResult<VenuePlanOut<'static>> {
+    let imported = query.read(body).await?;
+    let done = app.backend.put_plan(write, venue, imported.plan).await?;
+    let venue = VenueOut::new(&done.value).at(done.revision);
+    Ok(JsonResponse::written(&done, VenuePlanOut::new(venue, &imported.warnings)).status(StatusCode::CREATED).etag(done.value.version))
+}
+
+async fn put_layout(
+    State(app): State<App>,
+    cx: Context,
+    Query(query): Query<PlanQuery>,
+    RawBody(body): RawBody,
+) -> JsonResult<StoredLayoutOut<'static>> {
+    let Imported { plan, warnings } = query.read(body).await?;
+    let hash = app.backend.store_plan(cx, &plan).await?;
+    let (levels, warnings) = (plan.levels.iter().map(|level| level.name.as_str()).collect(), WarningOut::list(&warnings));
+    let out = StoredLayoutOut { object: "layout", id: Text(hash), capacity: plan.capacity(), levels, warnings };
+    Ok(JsonResponse::new(out).created(format!("/layout/{hash}")))
+}
+
+impl PlanQuery {
+    async fn read(&self, upload: Bytes) -> HttpResult<Imported> {
+        let fix = self.fix.as_deref().map_or(Ok(Fix::None), str::parse);
+        let fix = fix.map_err(|error: UnknownFix| HttpProblem::field("?fix", "invalid", error.to_string()))?;
+        read_plan(upload, fix).await?.map_err(refused)
+    }
+}
+
+/// Reads an uploaded plan on another thread: parsing several megabytes would block one that serves other requests.
+pub async fn read_plan(upload: Bytes, fix: Fix) -> HttpResult<Result<Imported, ImportError>> {
+    let read = tokio::task::spawn_blocking(move || boxoffice_import::read_plan(&text::normalize_json(&upload), fix)).await;
+    let read = read.map_err(|_| HttpProblem::new(Code::Internal, "The plan could not be read."))?;
+    if let Ok(Err(problems)) = read.as_ref().map(|imported| imported.plan.validate()) {
+        let problems: Vec<Problem> =
+            problems.iter().map(|problem| Problem { pointer: String::new(), code: "invalid_plan", detail: problem.to_string() }).collect();
+        return Err(HttpProblem::invalid(&problems));
+    }
+    Ok(read)
+}
+
+/// A stored seating plan. GET /layout/{hash} has its seats.
+#[derive(Serialize, JsonSchema)]
+struct StoredLayoutOut<'a> {
+    #[schemars(extend("const" = "layout"))]
+    object: &'static str,
+    id: Text<PlanHash>,
+    capacity: u32,
+    /// The names of its price levels.
+    levels: Vec<&'a str>,
+    warnings: Vec<WarningOut>,
+}
+
+/// The problem for a refused upload. It names a fix if that fix alone corrects the upload.
+fn refused(error: ImportError) -> HttpProblem {
+    let detail = error.to_string();
+    match error {
+        ImportError::TooLarge => HttpProblem::new(Code::PayloadTooLarge, detail),
+        ImportError::Malformed(_) => HttpProblem::new(Code::MalformedRequest, detail),
+        ImportError::UnknownFormat => HttpProblem::field("", "unknown_format", detail),
+        ImportError::Invalid(problems) => {
+            let problem = HttpProblem::new(Code::ValidationFailed, detail)
+                .with("errors", serde_json::to_value(WarningOut::list(&problems)).unwrap_or_default())
+                .with("errors_total", problems.total().into());
+            match problems.fix() {
+                Some(fix) => problem.with("fix", format!("?fix={fix}").into()),
+                None => problem,
+            }
+        }
+    }
+}
+
+fn checked(body: &VenueBody, is_new: bool) -> HttpResult<VenueInput> {
+    let mut check = Check::default();
+    let input = body.input(&mut check, "", is_new);
+    check.done()?;
+    Ok(input)
+}
+
+impl VenueBody {
+    /// Checks the fields. `pointer` is that of the body within its request.
+    pub fn input(&self, check: &mut Check, pointer: &str, is_new: bool) -> VenueInput {
+        let field = |name| format!("{pointer}/{name}");
+        for (name, value) in [("name", &self.name), ("city", &self.city), ("time_zone", &self.time_zone)] {
+            if is_new && value.is_none() {
+                check.add_problem(field(name), "missing", "is required for a new venue");
+            }
+        }
+        let input = VenueInput {
+            name: self.name.as_deref().map(|text| check.line(&field("name"), text, NAME_CHARS_MAX)),
+            city: self.city.as_deref().map(|text| check.line(&field("city"), text, LABEL_CHARS_MAX)),
+            country: self.country.clone(),
+            time_zone: self.time_zone.clone(),
+            address: self.address.as_deref().map(|text| check.optional_line(&field("address"), text, STREET_ADDRESS_CHARS_MAX)),
+        };
+        if let Some(country) = &input.country
+            && !country.is_empty()
+            && !(country.len() == 2 && country.bytes().all(|byte| byte.is_ascii_uppercase()))
+        {
+            check.add_problem(field("country"), "invalid", "must be an ISO 3166 alpha-2 code such as DE");
+        }
+        if input.time_zone.as_deref().is_some_and(|zone| !is_time_zone(zone)) {
+            check.add_problem(field("time_zone"), "invalid", "must be an IANA time zone such as Europe/Berlin");
+        }
+        input
+    }
+}
+
+/// Whether this is the name of a time zone. On a machine without a time-zone database only the form is checked.
+fn is_time_zone(name: &str) -> bool {
+    let form = (1..=64).contains(&name.len()) && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"_+-/".contains(&byte));
+    form && (jiff::tz::db().is_definitively_empty() || jiff::tz::db().get(name).is_ok())
+}
+
+/// A venue.
+#[derive(Serialize, JsonSchema)]
+pub struct VenueOut<'a> {
+    #[schemars(extend("const" = "venue"))]
+    object: &'static str,
+    id: Text<VenueId>,
+    name: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    address: Option<&'a str>,
+    city: &'a str,
+    country: &'a str,
+    time_zone: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    layout: Option<Text<PlanHash>>,
+    capacity: u32,
+    version: u64,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    revision: Option<Text<Revision>>,
+}
+
+impl<'a> VenueOut<'a> {
+    pub fn new(venue: &'a Venue) -> Self {
+        Self {
+            object: "venue",
+            id: Text(venue.id),
+            name: &venue.name,
+            address: venue.address.as_deref(),
+            city: &venue.city,
+            country: &venue.country,
+            time_zone: &venue.time_zone,
+            layout: venue.plan.map(Text),
+            capacity: venue.capacity,
+            version: venue.version,
+            revision: None,
+        }
+    }
+
+    /// Adds the revision that wrote the venue.
+    pub fn at(mut self, revision: Revision) -> Self {
+        self.revision = Some(Text(revision));
+        self
+    }
+}
+
+/// A venue with the warnings about its new plan.
+#[derive(Serialize, JsonSchema)]
+struct VenuePlanOut<'a> {
+    #[serde(flatten)]
+    venue: VenueOut<'a>,
+    warnings: Vec<WarningOut>,
+    warnings_total: usize,
+}
+
+/// A warning about an upload.
+#[derive(Serialize, JsonSchema)]
+pub struct WarningOut {
+    pointer: String,
+    code: &'static str,
+    detail: String,
+}
+
+impl<'a> VenuePlanOut<'a> {
+    fn new(venue: VenueOut<'a>, warnings: &'a Problems) -> Self {
+        Self { venue, warnings: WarningOut::list(warnings), warnings_total: warnings.total() }
+    }
+}
+
+impl WarningOut {
+    /// The first warnings.
+    pub fn list(problems: &Problems) -> Vec<Self> {
+        problems
+            .listed
+            .iter()
+            .map(|one| Self { pointer: one.pointer.clone(), code: one.code.into_str(), detail: one.detail.clone() })
+            .collect()
+    }
+}
+
+/// Body of `POST /venue/{id}/correction`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct CorrectionBody {
+    /// Describes the error and the correct value.
+    #[schemars(length(max = CORRECTION_CHARS_MAX))]
+    text: String,
+}
+
+/// Body of `POST /venue` and `PATCH /venue/{id}`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct VenueBody {
+    #[schemars(length(max = NAME_CHARS_MAX), pattern(LINE))]
+    name: Option<String>,
+    #[schemars(length(max = LABEL_CHARS_MAX), pattern(LINE))]
+    city: Option<String>,
+    #[schemars(extend("pattern" = "^([A-Z]{2})?$"))]
+    country: Option<String>,
+    time_zone: Option<String>,
+    /// The postal address in one line. An empty text removes it.
+    #[schemars(length(max = STREET_ADDRESS_CHARS_MAX))]
+    address: Option<String>,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn time_zones_are_known_by_name() {
+        assert!(is_time_zone("Europe/Berlin") && is_time_zone("UTC"));
+        for bad in ["", "../etc/passwd\0", "Europe Berlin", &"x".repeat(65)] {
+            assert!(!is_time_zone(bad), "{bad}");
+        }
+    }
+}

@@ -1,0 +1,7 @@
+//! Routes of payments, orders, refunds and takings.
+
+pub mod orders;
+pub mod pay;
+pub mod records;
+pub mod refund;
+pub mod report;

@@ -1,0 +1,220 @@
+//! The orders of an event, for those who manage it: search, export, printing and sending again.
+
+use axum::extract::State;
+use axum::http::{HeaderMap, StatusCode};
+use axum::response::IntoResponse;
+use boxoffice_ledger::ids::{EventId, OrderId, UserId};
+use boxoffice_ledger::limits::EMAIL_BYTES_MAX;
+use boxoffice_ledger::model::orders::{Order, Tender};
+use boxoffice_ledger::states::OrderState;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use strum::VariantNames;
+
+use crate::backend::{Caller, Found, People, RecordQuery, WriteContext};
+use crate::endpoint::export::{self, Cells, Row, Table};
+use crate::endpoint::extract::{ClientAddress, Linearizable, Paging, Path, Query};
+use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
+use crate::endpoint::{COORDINATOR, EVENTS, Routes};
+use crate::http::error::Code::WrongState;
+use crate::http::error::HttpProblem;
+use crate::http::json::{self, ListOut, MoneyOut, Named, Rfc3339, Text, money};
+use crate::route::tickets::my_tickets::TicketOut;
+use crate::state::App;
+
+pub fn routes(routes: &mut Routes) {
+    routes
+        .get("/event/{id}/order", COORDINATOR, EVENTS, list)
+        .summary("listEventOrders", "Find or export the orders of an event")
+        .description("With `Accept: text/csv`, the response is a file of all matching orders, and the export is in the audit trail.")
+        .response(200, "A page of orders, newest first.")
+        .json::<ListOut<EventOrderOut>>()
+        .media("text/csv", |_| json!({"type": "string", "description": "Amounts are decimals, and times are those at the venue."}))
+        .read()
+        .paged();
+    routes
+        .post("/order/{id}/print", COORDINATOR, EVENTS, print)
+        .summary("printOrder", "Retrieve the codes of an order's tickets")
+        .description("For printing them at the box office. It is recorded in the audit trail.")
+        .response(200, "The valid tickets that the buyer has not transferred.");
+    routes
+        .post("/order/{id}/resend", COORDINATOR, EVENTS, resend)
+        .summary("resendOrder", "Mail an order to its buyer again")
+        .description("It goes to the buyer's address, which staff cannot change. It is recorded in the audit trail.")
+        .response(202, "The mail server accepted the e-mail.")
+        .problems(&[WrongState]);
+}
+
+#[derive(Deserialize, JsonSchema)]
+struct OrderQuery {
+    /// A part of the name or e-mail address of the buyer or of a ticket's holder, without case and accents. Or a receipt number (`#12`
+    /// finds nothing else), the id of an order, ticket or payment, or a seat such as `B 12`.
+    q: Option<String>,
+    /// By default, all orders that got a receipt.
+    #[schemars(with = "Option<Named<OrderState>>")]
+    state: Option<String>,
+}
+
+/// The text of a search. `None` if it is empty.
+pub fn search_text(text: Option<String>) -> HttpResult<Option<String>> {
+    if text.as_ref().is_some_and(|text| text.chars().count() > EMAIL_BYTES_MAX) {
+        return Err(HttpProblem::field("?q", "too_long", format!("must have at most {EMAIL_BYTES_MAX} characters")));
+    }
+    Ok(text.filter(|text| !text.trim().is_empty()))
+}
+
+async fn list(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    caller: Caller,
+    Path(event): Path<EventId>,
+    paging: Paging,
+    Query(query): Query<OrderQuery>,
+    headers: HeaderMap,
+) -> HttpResult {
+    let invalid = |_| HttpProblem::field("?state", "invalid", format!("must be one of {}", OrderState::VARIANTS.join(", ")));
+    let (text, state) = (search_text(query.q)?, query.state.map(|name| name.parse().map_err(invalid)).transpose()?);
+    if export::is_wanted(&headers) {
+        let found = app.backend.find_orders(cx, caller, event, RecordQuery { text, state, after: None, limit: usize::MAX }).await?;
+        app.backend.record_export(cx, caller, event, &format!("{} orders as CSV", found.value.ids.len())).await?;
+        return Ok(export::response(app, cx, found.value, &ORDERS));
+    }
+    let query = RecordQuery { text, state, after: paging.position(|text| text.parse().ok())?, limit: paging.limit };
+    let read = app.backend.find_orders(cx, caller, event, query).await?;
+    let orders: Vec<&Order> = read.value.ids.iter().filter_map(|&id| read.value.sale.order_ref(id)).collect();
+    let people = app.backend.people(cx, orders.iter().map(|order| order.user).collect()).await?;
+    let data = orders.iter().map(|order| EventOrderOut::new(&read.value, order, &people)).collect();
+    let next = read.value.next_cursor();
+    Ok(JsonResponse::read(&read, json::list(data, next.clone())).next_page(&paging, next.as_deref()).into_response())
+}
+
+async fn print(State(app): State<App>, write: WriteContext, Path(order): Path<OrderId>) -> JsonResult<ListOut<TicketOut<'static>>> {
+    let tickets = app.backend.print_order(write, order).await?;
+    Ok(JsonResponse::new(json::list(tickets.iter().map(|view| TicketOut::new(view, false)).collect(), None)))
+}
+
+async fn resend(
+    State(app): State<App>,
+    write: WriteContext,
+    ClientAddress(from): ClientAddress,
+    Path(order): Path<OrderId>,
+) -> HttpResult<StatusCode> {
+    app.limits.mail_for("resend", &format!("{order} {}", write.caller.user), from)?;
+    app.backend.resend_order(write, order).await?;
+    Ok(StatusCode::ACCEPTED)
+}
+
+/// A buyer, or the holder of a ticket.
+#[derive(Serialize, JsonSchema)]
+pub struct PersonOut<'a> {
+    id: Text<UserId>,
+    /// Empty if it is unknown or was erased.
+    pub name: &'a str,
+    /// Empty if it is unknown or was erased.
+    pub email: &'a str,
+}
+
+impl<'a> PersonOut<'a> {
+    pub fn new(user: UserId, people: &'a People) -> Self {
+        let (name, email) = people.get(&user).map_or(("", ""), |person| (&person.name, &person.email));
+        Self { id: Text(user), name, email }
+    }
+}
+
+/// An order in the list of its event. GET /order/{id} has its payments and refunds.
+#[derive(Serialize, JsonSchema)]
+struct EventOrderOut<'a> {
+    #[schemars(extend("const" = "order"))]
+    object: &'static str,
+    id: Text<OrderId>,
+    state: Named<OrderState>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    receipt: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    confirmed_at: Option<Rfc3339>,
+    buyer: PersonOut<'a>,
+    ticket_count: usize,
+    total: MoneyOut,
+    refunded: MoneyOut,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    promo: Option<&'a str>,
+    /// How it was paid, if it was sold at the box office.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    in_person: Option<Named<Tender>>,
+}
+
+impl<'a> EventOrderOut<'a> {
+    fn new(found: &Found<OrderId>, order: &'a Order, people: &'a People) -> Self {
+        let (currency, has_receipt) = (found.sale.terms().currency, order.receipt > 0);
+        Self {
+            object: "order",
+            id: Text(order.id),
+            state: Named(order.state),
+            receipt: has_receipt.then_some(order.receipt),
+            confirmed_at: has_receipt.then_some(Rfc3339(order.confirmed_at)),
+            buyer: PersonOut::new(order.user, people),
+            ticket_count: order.tickets.len(),
+            total: money(order.total, currency),
+            refunded: money(order.refunded, currency),
+            promo: order.promo.as_ref().map(|applied| &*applied.code),
+            in_person: order.in_person.as_ref().map(|sale| Named(sale.tender)),
+        }
+    }
+}
+
+/// How an order was paid, in reports and exports.
+pub fn payment_name(tender: Option<Tender>) -> &'static str {
+    tender.map_or("online", |tender| tender.into_str())
+}
+
+/// The columns from `gross` to `tax` add up to the totals of the report.
+static ORDERS: Table<OrderId> = Table {
+    name: "orders",
+    header: &[
+        "receipt",
+        "order",
+        "time",
+        "state",
+        "name",
+        "email",
+        "tickets",
+        "payment",
+        "promo",
+        "currency",
+        "gross",
+        "discount",
+        "refunded",
+        "charged_back",
+        "net",
+        "tax",
+        "provider_id",
+    ],
+    user: |found, id| found.sale.order_ref(id).map(|order| order.user),
+    row,
+};
+
+fn row(found: &Found<OrderId>, id: OrderId, people: &People, cells: &Cells) -> Option<Row> {
+    let (event, order) = (&found.event.event, found.sale.order_ref(id)?);
+    let (buyer, takings) = (PersonOut::new(order.user, people), order.takings(event.tax_bps.unwrap_or(0)));
+    let (receipt, time) = if order.receipt > 0 { (order.receipt.to_string(), cells.time(order.confirmed_at)) } else { Default::default() };
+    Some(vec![
+        receipt,
+        id.to_string(),
+        time,
+        order.state.into_str().into(),
+        buyer.name.into(),
+        buyer.email.into(),
+        order.tickets.len().to_string(),
+        payment_name(order.in_person.as_ref().map(|sale| sale.tender)).into(),
+        order.promo.as_ref().map(|applied| applied.code.to_string()).unwrap_or_default(),
+        event.terms.currency.code().into(),
+        cells.amount(takings.gross),
+        cells.amount(takings.discounts),
+        cells.amount(takings.refunded),
+        cells.amount(takings.charged_back),
+        cells.amount(takings.net()),
+        cells.amount(takings.tax),
+        order.attempts.last().map(|attempt| attempt.reference.to_string()).unwrap_or_default(),
+    ])
+}

@@ -1,0 +1,149 @@
+//! Refunds of orders and tickets.
+
+use axum::extract::State;
+use axum::http::StatusCode;
+use boxoffice_ledger::ids::{OrderId, TicketId};
+use boxoffice_ledger::limits::REASON_CHARS_MAX;
+use boxoffice_ledger::model::orders::order_of;
+use schemars::JsonSchema;
+use serde::Deserialize;
+use serde_json::json;
+
+use crate::backend::{RefundInput, RefundView, WriteContext};
+use crate::endpoint::extract::{Json, Path};
+use crate::endpoint::response::{JsonResponse, JsonResult};
+use crate::endpoint::{BOOK, COORDINATOR, EVENTS, GUEST, Routes};
+use crate::http::check::Check;
+use crate::http::error::Code::{PaymentInProgress, PaymentsUnavailable, WrongState};
+use crate::http::json::{LINE, Text};
+use crate::state::{App, AppState};
+
+/// Most tickets in one refund.
+const REFUND_TICKETS_MAX: usize = 50;
+
+pub fn routes(routes: &mut Routes) {
+    routes
+        .post("/order/{id}/refund", GUEST, BOOK, refund_order)
+        .summary("refundOrder", "Refund an order, or some of its tickets")
+        .description(
+            "The event's refund policy applies to buyers, but not to its staff. Only staff can set `amount` and `block`. Without \
+             `tickets` and `amount`, the whole order is refunded. To repeat a failed refund, staff send the amount that the order has as \
+             `owed`. While the payment is disputed, refunds are refused.",
+        )
+        .request(json!({"reason": "We are ill."}))
+        .response(201, "The refund.")
+        .written()
+        .problems(&[WrongState, PaymentInProgress, PaymentsUnavailable]);
+    routes
+        .post("/order/{id}/cancel", COORDINATOR, EVENTS, cancel_order)
+        .summary("cancelOrder", "Cancel an order")
+        .description(
+            "For staff of the event. Refunds everything that has not been refunded yet. With `block`, the seats do not go back on sale.",
+        )
+        .request(json!({"reason": "Bought by a bot."}))
+        .response(201, "The refund.")
+        .written()
+        .problems(&[WrongState, PaymentInProgress, PaymentsUnavailable]);
+    routes
+        .post("/user/ticket/{id}/refund", GUEST, BOOK, refund_ticket)
+        .summary("refundTicket", "Refund a ticket")
+        .request(json!({"reason": "We are ill."}))
+        .response(201, "The refund.")
+        .written()
+        .problems(&[WrongState, PaymentInProgress, PaymentsUnavailable]);
+}
+
+async fn refund_order(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(order): Path<OrderId>,
+    Json(body): Json<RefundBody>,
+) -> JsonResult<RefundView> {
+    let mut check = Check::default();
+    let named = body.tickets.unwrap_or_default();
+    if named.len() > REFUND_TICKETS_MAX {
+        check.add_problem("/tickets", "too_many", format!("must contain at most {REFUND_TICKETS_MAX} tickets"));
+    }
+    let mut tickets: Vec<TicketId> = Vec::with_capacity(named.len().min(REFUND_TICKETS_MAX));
+    for (at, text) in named.iter().take(REFUND_TICKETS_MAX).enumerate() {
+        match check.id::<TicketId>(&format!("/tickets/{at}"), text) {
+            Some(ticket) if order_of(ticket).0 != order => {
+                check.add_problem(format!("/tickets/{at}"), "wrong_order", "belongs to another order")
+            }
+            Some(ticket) if tickets.contains(&ticket) => check.add_problem(format!("/tickets/{at}"), "duplicate", "is listed twice"),
+            Some(ticket) => tickets.push(ticket),
+            None => {}
+        }
+    }
+    if body.amount == Some(0) {
+        check.add_problem("/amount", "out_of_range", "must be at least 1 minor unit");
+    }
+    let reason = check.optional_line("/reason", body.reason.as_deref().unwrap_or_default(), REASON_CHARS_MAX);
+    let (block, paid_elsewhere) = (body.block.unwrap_or_default(), body.paid_elsewhere.unwrap_or_default());
+    if paid_elsewhere && (block || body.amount.is_some() || !named.is_empty()) {
+        check.add_problem("/paid_elsewhere", "conflict", "cannot be combined with tickets, amount or block");
+    }
+    check.done()?;
+    refund(&app, write, order, RefundInput { tickets, amount: body.amount, reason, block, paid_elsewhere, staff: false }).await
+}
+
+async fn cancel_order(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(order): Path<OrderId>,
+    Json(body): Json<CancelBody>,
+) -> JsonResult<RefundView> {
+    let mut check = Check::default();
+    let reason = check.line("/reason", &body.reason, REASON_CHARS_MAX);
+    check.done()?;
+    refund(&app, write, order, RefundInput { reason, block: body.block.unwrap_or_default(), staff: true, ..RefundInput::default() }).await
+}
+
+async fn refund_ticket(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(ticket): Path<TicketId>,
+    Json(body): Json<TicketRefundBody>,
+) -> JsonResult<RefundView> {
+    let mut check = Check::default();
+    let reason = check.optional_line("/reason", body.reason.as_deref().unwrap_or_default(), REASON_CHARS_MAX);
+    check.done()?;
+    refund(&app, write, order_of(ticket).0, RefundInput { tickets: vec![ticket], reason, ..RefundInput::default() }).await
+}
+
+async fn refund(app: &AppState, write: WriteContext, order: OrderId, input: RefundInput) -> JsonResult<RefundView> {
+    let done = app.backend.refund(write, order, input).await?;
+    Ok(JsonResponse::from(done).status(StatusCode::CREATED))
+}
+
+/// Body of `POST /order/{id}/refund`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct RefundBody {
+    #[schemars(with = "Option<Vec<Text<TicketId>>>", length(max = REFUND_TICKETS_MAX))]
+    tickets: Option<Vec<String>>,
+    #[schemars(range(min = 1))]
+    amount: Option<u64>,
+    #[schemars(length(max = REASON_CHARS_MAX))]
+    reason: Option<String>,
+    block: Option<bool>,
+    /// For staff who have paid what the order has as `owed` in another way, such as by bank transfer. It is then no longer owed.
+    paid_elsewhere: Option<bool>,
+}
+
+/// Body of `POST /user/ticket/{id}/refund`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct TicketRefundBody {
+    #[schemars(length(max = REASON_CHARS_MAX))]
+    reason: Option<String>,
+}
+
+/// Body of `POST /order/{id}/cancel`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct CancelBody {
+    #[schemars(length(max = REASON_CHARS_MAX), pattern(LINE))]
+    reason: String,
+    block: Option<bool>,
+}

@@ -1,0 +1,95 @@
+//! The door list: who has which ticket, so that a gate can admit people by name and decide while it is offline.
+
+use axum::extract::State;
+use boxoffice_ledger::ids::{EventId, TicketId};
+use boxoffice_ledger::model::tickets::TicketState;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::records::{LastScanOut, StaffTicket};
+use crate::backend::{Caller, Context};
+use crate::endpoint::extract::{Path, Query};
+use crate::endpoint::response::{JsonResponse, JsonResult};
+use crate::endpoint::{GATE, Routes, SCAN};
+use crate::http::error::Code::WrongState;
+use crate::http::error::HttpProblem;
+use crate::http::json::{self, ListOut, Named, Text};
+use crate::route::catalog::event_terms::type_name;
+use crate::route::payments::records::PersonOut;
+use crate::state::App;
+
+/// Tickets per page. A stadium takes fewer than a hundred requests.
+const PAGE: usize = 1_000;
+
+pub fn routes(routes: &mut Routes) {
+    routes
+        .get("/event/{id}/gate/ticket", GATE, SCAN, list)
+        .summary("listDoorTickets", "Retrieve the door list")
+        .description(
+            "For everyone who may scan at the event, until its doors close. It has names, but no addresses. Each reader is recorded in \
+             the audit trail, once an hour.",
+        )
+        .response(200, "A page of up to 1,000 tickets, including void ones, ordered by id.")
+        .read()
+        .problems(&[WrongState]);
+}
+
+#[derive(Deserialize, JsonSchema)]
+struct DoorQuery {
+    /// The `next_cursor` of the previous page.
+    cursor: Option<String>,
+}
+
+async fn list(
+    State(app): State<App>,
+    cx: Context,
+    caller: Caller,
+    Path(event): Path<EventId>,
+    Query(query): Query<DoorQuery>,
+) -> JsonResult<ListOut<DoorTicketOut<'static>>> {
+    let invalid = |_| HttpProblem::field("?cursor", "bad_cursor", "use the next_cursor of the previous page, unchanged");
+    let after = query.cursor.map(|text| TicketId::parse(&text).map_err(invalid)).transpose()?;
+    let read = app.backend.door_list(cx, caller, event, after, PAGE).await?;
+    let (sale, tickets) = (&*read.value.sale, StaffTicket::all(&read.value));
+    let people = app.backend.people(cx, tickets.iter().map(|ticket| ticket.record.user).collect()).await?;
+    let data = tickets.iter().map(|StaffTicket { record, state, last_scan }| DoorTicketOut {
+        id: Text(record.id),
+        epoch: record.epoch,
+        state: Named(*state),
+        name: PersonOut::new(record.user, &people).name,
+        receipt: sale.order_ref(record.order).map_or(0, |order| order.receipt),
+        section: &record.section,
+        row: &record.row,
+        seat: &record.seat_name,
+        ticket_type: type_name(sale.terms(), record.ticket_type),
+        entries: sale.entries(record.id),
+        last_scan: last_scan.as_ref().map(LastScanOut::new),
+    });
+    Ok(JsonResponse::read(&read, json::list(data.collect(), read.value.next_cursor())))
+}
+
+/// A ticket in the door list.
+#[derive(Serialize, JsonSchema)]
+struct DoorTicketOut<'a> {
+    id: Text<TicketId>,
+    /// Codes with another epoch are not valid.
+    epoch: u32,
+    state: Named<TicketState>,
+    /// The name of its holder; empty if it is unknown.
+    name: &'a str,
+    /// The receipt number of its order.
+    receipt: u64,
+    /// The section or area.
+    section: &'a str,
+    /// Empty in an area.
+    row: &'a str,
+    /// Empty in an area.
+    seat: &'a str,
+    /// Absent for the full price.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ticket_type: Option<&'a str>,
+    /// How often it has admitted.
+    entries: u32,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    last_scan: Option<LastScanOut<'a>>,
+}

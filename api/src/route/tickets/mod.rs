@@ -1,0 +1,8 @@
+//! Routes of tickets, transfers, gates and scans.
+
+pub mod door_list;
+pub mod gates;
+pub mod my_tickets;
+pub mod records;
+pub mod scan;
+pub mod transfer;

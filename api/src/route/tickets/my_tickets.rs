@@ -1,0 +1,295 @@
+//! The caller's tickets, and the public keys for their codes.
+
+use axum::extract::State;
+use axum::http::{HeaderValue, header};
+use axum::response::IntoResponse;
+use base64::Engine;
+use base64::prelude::BASE64_URL_SAFE_NO_PAD;
+use boxoffice_ledger::ids::{EventId, OrderId, TicketId};
+use boxoffice_ledger::model::tickets::{TicketOffer, TicketRecord, TicketState};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use crate::backend::{Caller, Drawing, TicketFilter, TicketKey, TicketView, When, WriteContext};
+use crate::endpoint::extract::{Linearizable, Paging, Path, PathParam, Query};
+use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent, with_media_type};
+use crate::endpoint::schemas::SchemaOf;
+use crate::endpoint::{GUEST, NO_SCOPE, PUBLIC, Routes, TICKETS};
+use crate::http::check::Check;
+use crate::http::error::Code::WrongState;
+use crate::http::headers;
+use crate::http::json::{self, Expand, ListOut, MoneyOut, Named, Rfc3339, Text, money};
+use crate::route::booking::seat_map::{AreaOut, SeatOut};
+use crate::route::catalog::event_terms::type_name;
+use crate::route::catalog::events::EventOut;
+use crate::state::App;
+use crate::wire::TextForm;
+
+pub fn routes(routes: &mut Routes) {
+    let drawing: SchemaOf = |_| json!({"type": "string", "contentMediaType": "image/svg+xml"});
+    let page: SchemaOf = |_| json!({"type": "string", "contentMediaType": "application/pdf"});
+    routes
+        .get("/user/ticket", GUEST, TICKETS, list)
+        .summary("listTickets", "List the caller's tickets")
+        .response(200, "A page of tickets with their codes, newest first. `complete` says whether all groups could be read.")
+        .read()
+        .paged();
+    routes
+        .get("/user/ticket/{id}", GUEST, TICKETS, show)
+        .summary("getTicket", "Retrieve a ticket")
+        .description("Add `.svg` or `.pdf` to the id to get the ticket with its QR code, for a screen or a printer.")
+        .response(200, "The ticket. It includes the code if the ticket admits.")
+        .json::<TicketOut>()
+        .media("image/svg+xml", drawing)
+        .media("application/pdf", page)
+        .read()
+        .header("Content-Disposition", false)
+        .problems(&[WrongState]);
+    routes
+        .post("/user/ticket/{id}/reissue", GUEST, NO_SCOPE, reissue)
+        .summary("reissueTicket", "Replace the code of a ticket")
+        .description("Use it if somebody else may have a copy of the code. Printouts and screenshots of the old code no longer admit.")
+        .response(204, "The ticket has a new code.")
+        .written()
+        .problems(&[WrongState]);
+    routes
+        .get("/.well-known/ticket-keys.json", PUBLIC, NO_SCOPE, keys)
+        .summary("getTicketKeys", "Retrieve the public keys for ticket codes")
+        .local()
+        .response(200, "A JWK set.");
+}
+
+#[derive(Deserialize, JsonSchema)]
+struct TicketQuery {
+    /// Only return tickets of upcoming events, or of past ones.
+    #[schemars(extend("enum" = ["upcoming", "past"]))]
+    when: Option<String>,
+    /// Only return items of this event.
+    #[schemars(with = "Text<EventId>")]
+    event: Option<String>,
+}
+
+async fn list(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    caller: Caller,
+    paging: Paging,
+    expand: Expand,
+    Query(query): Query<TicketQuery>,
+) -> JsonResult<ListOut<TicketOut<'static>>> {
+    let found = app.backend.tickets(cx, caller, filter(&query)?, paging.limit, paging.cursor()).await?;
+    let page = &found.value.page;
+    let data = page.items.iter().map(|ticket| TicketOut::new(ticket, expand.event)).collect();
+    let list = json::list(data, page.next.clone()).complete(found.value.complete);
+    Ok(JsonResponse::read(&found, list).next_page(&paging, page.next.as_deref()))
+}
+
+fn filter(query: &TicketQuery) -> HttpResult<TicketFilter> {
+    let mut check = Check::default();
+    let when = match query.when.as_deref() {
+        None => None,
+        Some("upcoming") => Some(When::Upcoming),
+        Some("past") => Some(When::Past),
+        Some(_) => {
+            check.add_problem("?when", "invalid", "must be upcoming or past");
+            None
+        }
+    };
+    let event = query.event.as_deref().and_then(|text| check.id("?event", text));
+    check.done()?;
+    Ok(TicketFilter { when, event })
+}
+
+/// The id of a ticket in a path, with the drawing that its extension selects.
+struct TicketFile(TicketId, Option<Drawing>);
+
+impl PathParam for TicketFile {
+    const OBJECT: &str = "ticket";
+
+    fn parse(text: &str) -> Option<Self> {
+        let (id, drawing) = match text.split_once('.') {
+            None => (text, None),
+            Some((id, "svg")) => (id, Some(Drawing::Svg)),
+            Some((id, "pdf")) => (id, Some(Drawing::Pdf)),
+            Some(_) => return None,
+        };
+        Some(Self(id.parse().ok()?, drawing))
+    }
+
+    fn describe() -> (String, Value) {
+        ("Id of the ticket.".into(), json!({"type": "string", "pattern": TicketId::pattern().replace('$', r"(\.svg|\.pdf)?$")}))
+    }
+}
+
+async fn show(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    caller: Caller,
+    Path(TicketFile(ticket, drawing)): Path<TicketFile>,
+    expand: Expand,
+) -> HttpResult {
+    let Some(drawing) = drawing else {
+        let found = app.backend.ticket(cx, caller, ticket).await?;
+        return Ok(JsonResponse::read(&found, TicketOut::new(&found.value, expand.event)).into_response());
+    };
+    let found = app.backend.draw_ticket(cx, caller, ticket, drawing).await?;
+    let (kind, ending) = match drawing {
+        Drawing::Svg => ("image/svg+xml", "svg"),
+        Drawing::Pdf => ("application/pdf", "pdf"),
+    };
+    let mut response = with_media_type(kind, found.value);
+    let headers = response.headers_mut();
+    headers.insert(header::CONTENT_SECURITY_POLICY, headers::SANDBOX);
+    // The name contains the id only, so no user input gets into the header.
+    if let Ok(value) = HeaderValue::try_from(format!("inline; filename=\"{ticket}.{ending}\"")) {
+        headers.insert(header::CONTENT_DISPOSITION, value);
+    }
+    headers::set_read(headers, found.revision, found.age_ms);
+    Ok(response)
+}
+
+async fn reissue(State(app): State<App>, write: WriteContext, Path(ticket): Path<TicketId>) -> HttpResult<NoContent> {
+    // As few as e-mails: concurrent requests must not get far beyond the limit on codes per ticket.
+    app.limits.mail(&format!("reissue {ticket} {}", write.caller.user))?;
+    Ok(NoContent::written(&app.backend.reissue_ticket(write, ticket).await?))
+}
+
+async fn keys(State(app): State<App>) -> JsonResponse<KeysOut> {
+    JsonResponse::new(KeysOut::new(&app.backend.ticket_keys())).cacheable()
+}
+
+/// A ticket.
+#[derive(Serialize, JsonSchema)]
+pub struct TicketOut<'a> {
+    #[schemars(extend("const" = "ticket"))]
+    object: &'static str,
+    id: Text<TicketId>,
+    state: Named<TicketState>,
+    pending: bool,
+    event: EventRef<'a>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    event_summary: Option<EventSummary<'a>>,
+    order: Text<OrderId>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    seat: Option<SeatOut<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    area: Option<AreaOut<'a>>,
+    level: u16,
+    /// The name of its type. Absent for the full price.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ticket_type: Option<&'a str>,
+    price: MoneyOut,
+    epoch: u32,
+    issued_at: Rfc3339,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    offer: Option<OfferOut<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    code: Option<&'a str>,
+    /// Whether the ticket is available as a PDF. It is not if it does not admit, or has letters that the PDF's fonts lack.
+    has_pdf: bool,
+}
+
+/// The offer of a ticket to another user.
+#[derive(Serialize, JsonSchema)]
+struct OfferOut<'a> {
+    to: &'a str,
+    expires_at: Rfc3339,
+}
+
+#[derive(Serialize, JsonSchema)]
+#[serde(untagged)]
+enum EventRef<'a> {
+    Id(Text<EventId>),
+    Whole(Box<EventOut<'a>>),
+}
+
+/// The details of an event that are displayed with a ticket.
+#[derive(Serialize, JsonSchema)]
+struct EventSummary<'a> {
+    name: &'a str,
+    starts_at: Rfc3339,
+    /// Whether the event is postponed to a date that is not known yet.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    date_unknown: bool,
+    time_zone: &'a str,
+    venue: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    address: Option<&'a str>,
+    city: &'a str,
+}
+
+impl<'a> TicketOut<'a> {
+    /// A ticket. Its event is included as a whole object if that is requested and the event is known.
+    pub fn new(view: &'a TicketView, expand_event: bool) -> Self {
+        let ticket: &TicketRecord = &view.ticket;
+        let summary = view.event.as_ref().map(|found| EventSummary {
+            name: &found.event.name,
+            starts_at: Rfc3339(found.event.starts_at),
+            date_unknown: found.event.is_undated,
+            time_zone: &found.venue.time_zone,
+            venue: &found.venue.name,
+            address: found.venue.address.as_deref(),
+            city: &found.venue.city,
+        });
+        let event = match &view.event {
+            Some(found) if expand_event => EventRef::Whole(Box::new(EventOut::new(found, Expand::default()))),
+            _ => EventRef::Id(Text(ticket.event)),
+        };
+        let offer = ticket.offer.as_ref().filter(|_| view.state == TicketState::Offered);
+        Self {
+            object: "ticket",
+            id: Text(ticket.id),
+            state: Named(view.state),
+            pending: view.pending,
+            event,
+            event_summary: summary,
+            order: Text(ticket.order),
+            seat: SeatOut::of_ticket(ticket),
+            area: AreaOut::of_ticket(ticket),
+            level: ticket.level.0,
+            ticket_type: view.event.as_ref().and_then(|found| type_name(&found.event.terms, ticket.ticket_type)),
+            price: money(ticket.price, ticket.currency),
+            epoch: ticket.epoch,
+            issued_at: Rfc3339(ticket.issued_at),
+            offer: offer.map(|offer: &TicketOffer| OfferOut { to: &offer.to, expires_at: Rfc3339(offer.until) }),
+            code: view.code.as_deref(),
+            has_pdf: view.has_pdf,
+        }
+    }
+}
+
+/// The public keys that verify ticket codes: a JWK set (RFC 8037).
+#[derive(Serialize, JsonSchema)]
+struct KeysOut {
+    keys: Vec<JwkOut>,
+}
+
+#[derive(Serialize, JsonSchema)]
+pub struct JwkOut {
+    kty: &'static str,
+    crv: &'static str,
+    alg: &'static str,
+    #[serde(rename = "use")]
+    usage: &'static str,
+    kid: String,
+    x: String,
+}
+
+impl KeysOut {
+    fn new(keys: &[TicketKey]) -> Self {
+        Self { keys: key_list(keys) }
+    }
+}
+
+pub fn key_list(keys: &[TicketKey]) -> Vec<JwkOut> {
+    let key = |key: &TicketKey| JwkOut {
+        kty: "OKP",
+        crv: "Ed25519",
+        alg: "EdDSA",
+        usage: "sig",
+        kid: key.id.clone(),
+        x: BASE64_URL_SAFE_NO_PAD.encode(key.public),
+    };
+    keys.iter().map(key).collect()
+}

@@ -1,0 +1,250 @@
+//! The tickets and the waiting list of an event, for those who manage it.
+
+use axum::extract::State;
+use axum::http::HeaderMap;
+use axum::response::IntoResponse;
+use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
+use boxoffice_ledger::model::orders::order_of;
+use boxoffice_ledger::model::tickets::{LastScan, TicketRecord, TicketState};
+use boxoffice_ledger::seats::{EventSale, WaitlistView};
+use boxoffice_ledger::time::Timestamp;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use crate::backend::{Caller, Found, People, RecordQuery};
+use crate::endpoint::export::{self, Cells, Row, Table};
+use crate::endpoint::extract::{Linearizable, Paging, Path, Query, number};
+use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
+use crate::endpoint::{COORDINATOR, EVENTS, Routes};
+use crate::http::error::HttpProblem;
+use crate::http::json::{self, ListOut, MoneyOut, Named, Rfc3339, Text, money};
+use crate::route::booking::seat_map::{AreaOut, SeatOut};
+use crate::route::catalog::event_terms::type_name;
+use crate::route::payments::records::{PersonOut, search_text};
+use crate::state::App;
+
+pub fn routes(routes: &mut Routes) {
+    routes
+        .get("/event/{id}/ticket", COORDINATOR, EVENTS, list)
+        .summary("listEventTickets", "Find or export the tickets of an event")
+        .description("With `Accept: text/csv`, the response is a file of all matching tickets, and the export is in the audit trail.")
+        .response(200, "A page of tickets with their last scan, oldest first.")
+        .json::<ListOut<EventTicketOut>>()
+        .media("text/csv", |_| json!({"type": "string", "description": "Amounts are decimals, and times are those at the venue."}))
+        .read()
+        .paged();
+    routes
+        .get("/event/{id}/waitlist/entry", COORDINATOR, EVENTS, waiting)
+        .summary("listWaitingBuyers", "List the waiting list of an event")
+        .description("GET /event/{id}/sale has its length.")
+        .response(200, "A page of entries: first those for whom seats are held, then the others in their order.")
+        .read()
+        .paged();
+}
+
+#[derive(Deserialize, JsonSchema)]
+struct TicketQuery {
+    /// As in GET /event/{id}/order. The id of an order finds its tickets.
+    q: Option<String>,
+    /// Only return tickets in this state.
+    #[schemars(extend("enum" = ["issued", "offered", "checked_in", "checked_out", "void"]))]
+    state: Option<String>,
+}
+
+async fn list(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    caller: Caller,
+    Path(event): Path<EventId>,
+    paging: Paging,
+    Query(query): Query<TicketQuery>,
+    headers: HeaderMap,
+) -> HttpResult {
+    let invalid = || HttpProblem::field("?state", "invalid", "must be issued, offered, checked_in, checked_out or void");
+    let is_listed = |state: &TicketState| !matches!(state, TicketState::Transferred | TicketState::Past);
+    let state = query.state.map(|name| name.parse().ok().filter(is_listed).ok_or_else(invalid)).transpose()?;
+    let text = search_text(query.q)?;
+    if export::is_wanted(&headers) {
+        let found = app.backend.find_tickets(cx, caller, event, RecordQuery { text, state, after: None, limit: usize::MAX }).await?;
+        app.backend.record_export(cx, caller, event, &format!("{} tickets as CSV", found.value.ids.len())).await?;
+        return Ok(export::response(app, cx, found.value, &TICKETS));
+    }
+    let query = RecordQuery { text, state, after: paging.position(|text| text.parse().ok())?, limit: paging.limit };
+    let read = app.backend.find_tickets(cx, caller, event, query).await?;
+    let tickets = StaffTicket::all(&read.value);
+    let people = app.backend.people(cx, tickets.iter().map(|ticket| ticket.record.user).collect()).await?;
+    let data = tickets.iter().map(|ticket| EventTicketOut::new(&read.value.sale, ticket, &people)).collect();
+    let next = read.value.next_cursor();
+    Ok(JsonResponse::read(&read, json::list(data, next.clone())).next_page(&paging, next.as_deref()).into_response())
+}
+
+async fn waiting(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    caller: Caller,
+    Path(event): Path<EventId>,
+    paging: Paging,
+) -> JsonResult<ListOut<WaitingBuyerOut<'static>>> {
+    let from: usize = paging.position(number)?.unwrap_or(0);
+    let read = app.backend.waiting_buyers(cx, caller, event).await?;
+    let page: Vec<&(UserId, WaitlistView)> = read.value.iter().skip(from).take(paging.limit).collect();
+    let people = app.backend.people(cx, page.iter().map(|(user, _)| *user).collect()).await?;
+    let data = page.iter().map(|(user, entry)| WaitingBuyerOut {
+        object: "waitlist_entry",
+        buyer: PersonOut::new(*user, &people),
+        quantity: entry.quantity,
+        max_price: entry.max_price,
+        position: entry.position,
+        offered_until: entry.offer.as_ref().map(|hold| Rfc3339(hold.expires_at)),
+    });
+    let next = Some(from.saturating_add(paging.limit)).filter(|next| *next < read.value.len()).map(|next| next.to_string());
+    Ok(JsonResponse::read(&read, json::list(data.collect(), next.clone())).next_page(&paging, next.as_deref()))
+}
+
+/// A ticket with what only its event's group knows.
+pub struct StaffTicket {
+    pub record: TicketRecord,
+    pub state: TicketState,
+    pub last_scan: Option<LastScan>,
+}
+
+impl StaffTicket {
+    pub fn all(found: &Found<TicketId>) -> Vec<Self> {
+        found.ids.iter().filter_map(|&id| Self::new(&found.sale, id, found.at)).collect()
+    }
+
+    fn new(sale: &EventSale, id: TicketId, now: Timestamp) -> Option<Self> {
+        Some(Self { record: sale.ticket(id)?, state: sale.ticket_state(id, now)?, last_scan: sale.last_scan(id) })
+    }
+}
+
+/// A ticket in the list of its event.
+#[derive(Serialize, JsonSchema)]
+struct EventTicketOut<'a> {
+    #[schemars(extend("const" = "ticket"))]
+    object: &'static str,
+    id: Text<TicketId>,
+    state: Named<TicketState>,
+    order: Text<OrderId>,
+    owner: Text<UserId>,
+    /// The name of its owner; empty if it is unknown or was erased.
+    name: &'a str,
+    email: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    seat: Option<SeatOut<'a>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    area: Option<AreaOut<'a>>,
+    /// Absent for the full price.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    ticket_type: Option<&'a str>,
+    /// What was paid for it.
+    price: MoneyOut,
+    epoch: u32,
+    issued_at: Rfc3339,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    last_scan: Option<LastScanOut<'a>>,
+}
+
+#[derive(Serialize, JsonSchema)]
+pub struct LastScanOut<'a> {
+    at: Rfc3339,
+    gate: &'a str,
+    /// Whether the ticket was found in the door list, without its code.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    by_hand: bool,
+}
+
+impl<'a> LastScanOut<'a> {
+    pub fn new(scan: &'a LastScan) -> Self {
+        Self { at: Rfc3339(scan.at), gate: &scan.gate, by_hand: scan.is_by_hand }
+    }
+}
+
+impl<'a> EventTicketOut<'a> {
+    fn new(sale: &'a EventSale, ticket: &'a StaffTicket, people: &'a People) -> Self {
+        let (record, PersonOut { name, email, .. }) = (&ticket.record, PersonOut::new(ticket.record.user, people));
+        Self {
+            object: "ticket",
+            id: Text(record.id),
+            state: Named(ticket.state),
+            order: Text(record.order),
+            owner: Text(record.user),
+            name,
+            email,
+            seat: SeatOut::of_ticket(record),
+            area: AreaOut::of_ticket(record),
+            ticket_type: type_name(sale.terms(), record.ticket_type),
+            price: money(record.price, record.currency),
+            epoch: record.epoch,
+            issued_at: Rfc3339(record.issued_at),
+            last_scan: ticket.last_scan.as_ref().map(LastScanOut::new),
+        }
+    }
+}
+
+/// An entry in a waiting list, as staff see it.
+#[derive(Serialize, JsonSchema)]
+struct WaitingBuyerOut<'a> {
+    #[schemars(extend("const" = "waitlist_entry"))]
+    object: &'static str,
+    buyer: PersonOut<'a>,
+    quantity: u32,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    max_price: Option<u64>,
+    /// From 1. Absent while seats are held for the buyer.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    position: Option<usize>,
+    /// Until when seats are held for the buyer.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    offered_until: Option<Rfc3339>,
+}
+
+static TICKETS: Table<TicketId> = Table {
+    name: "tickets",
+    header: &[
+        "ticket",
+        "order",
+        "receipt",
+        "time",
+        "state",
+        "name",
+        "email",
+        "section",
+        "row",
+        "seat",
+        "level",
+        "type",
+        "currency",
+        "price",
+        "scanned_at",
+        "gate",
+    ],
+    user: |found, id| Some(found.sale.holder_of(found.sale.order_ref(order_of(id).0)?, id)),
+    row,
+};
+
+fn row(found: &Found<TicketId>, id: TicketId, people: &People, cells: &Cells) -> Option<Row> {
+    let sale = &*found.sale;
+    let StaffTicket { record, state, last_scan } = StaffTicket::new(sale, id, found.at)?;
+    let (scanned_at, gate) = last_scan.map(|scan| (cells.time(scan.at), scan.gate)).unwrap_or_default();
+    let holder = PersonOut::new(record.user, people);
+    Some(vec![
+        id.to_string(),
+        record.order.to_string(),
+        sale.order_ref(record.order)?.receipt.to_string(),
+        cells.time(record.issued_at),
+        state.into_str().into(),
+        holder.name.into(),
+        holder.email.into(),
+        record.section,
+        record.row,
+        record.seat_name,
+        sale.plan().levels.get(usize::from(record.level.0))?.name.clone(),
+        type_name(sale.terms(), record.ticket_type).unwrap_or_default().into(),
+        record.currency.code().into(),
+        cells.amount(record.price),
+        scanned_at,
+        gate,
+    ])
+}

@@ -1,0 +1,125 @@
+//! Transfers of tickets: the owner offers a ticket, and the recipient accepts it.
+
+use axum::extract::State;
+use boxoffice_ledger::ids::TicketId;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use super::my_tickets::TicketOut;
+use crate::backend::{Caller, Revision, Transfer, WriteContext};
+use crate::endpoint::extract::{ClientAddress, Json, Linearizable, Path, PathParam};
+use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
+use crate::endpoint::{NO_SCOPE, Routes, TICKETS, USER};
+use crate::http::check::email;
+use crate::http::error::Code::{EmailUnconfirmed, NotFound, TooOften, TooSoon, WrongState};
+use crate::http::error::HttpProblem;
+use crate::http::json::{self, ListOut, Rfc3339, Text};
+use crate::state::App;
+use crate::wire::TextForm;
+
+pub fn routes(routes: &mut Routes) {
+    routes
+        .post("/user/ticket/{id}/transfer", USER, NO_SCOPE, offer)
+        .summary("offerTicket", "Offer a ticket to another person")
+        .description(
+            "The response is the same whether or not the e-mail address has an account. The ticket does not admit while the offer is \
+             open.",
+        )
+        .request(json!({"to": "friend@example.com"}))
+        .response(201, "The offer.")
+        .written()
+        .location()
+        .problems(&[WrongState, TooOften, TooSoon]);
+    routes
+        .delete("/user/ticket/{id}/transfer", USER, NO_SCOPE, withdraw)
+        .summary("withdrawOffer", "Withdraw the offer of a ticket")
+        .response(204, "The ticket admits again.")
+        .header("Boxoffice-Revision", true)
+        .problems(&[WrongState]);
+    routes
+        .get("/user/transfer", USER, TICKETS, list)
+        .summary("listOffers", "List the tickets offered to the caller")
+        .response(200, "The tickets that the caller can accept.")
+        .read()
+        .problems(&[EmailUnconfirmed, NotFound]);
+    routes
+        .post("/user/transfer/{id}/accept", USER, NO_SCOPE, accept)
+        .summary("acceptOffer", "Accept an offered ticket")
+        .response(200, "The ticket, with a new code.")
+        .written()
+        .problems(&[EmailUnconfirmed, WrongState, TooOften, TooSoon]);
+}
+
+async fn offer(
+    State(app): State<App>,
+    write: WriteContext,
+    ClientAddress(from): ClientAddress,
+    Path(ticket): Path<TicketId>,
+    Json(body): Json<TransferBody>,
+) -> JsonResult<TransferOut<'static>> {
+    let to = email(&body.to).ok_or_else(|| HttpProblem::field("/to", "invalid", "must be an e-mail address of at most 254 bytes"))?;
+    // One e-mail leads to all offers for its recipient. Above the limit, the offer is made without another e-mail.
+    let notify = app.limits.mail_for("offer", &to, from).is_ok();
+    let done = app.backend.offer_ticket(write, ticket, to, notify).await?;
+    Ok(JsonResponse::written(&done, TransferOut::new(&done.value, done.revision)).created(format!("/user/ticket/{ticket}")))
+}
+
+async fn withdraw(State(app): State<App>, write: WriteContext, Path(ticket): Path<TicketId>) -> HttpResult<NoContent> {
+    Ok(NoContent::written(&app.backend.withdraw_offer(write, ticket).await?))
+}
+
+async fn list(State(app): State<App>, Linearizable(cx): Linearizable, caller: Caller) -> JsonResult<ListOut<TicketOut<'static>>> {
+    let found = app.backend.offers(cx, caller).await?;
+    let data = found.value.page.items.iter().map(|ticket| TicketOut::new(ticket, false)).collect();
+    Ok(JsonResponse::read(&found, json::list(data, None).complete(found.value.complete)))
+}
+
+/// A transfer in a path. It has the id of its ticket.
+struct TransferId(TicketId);
+
+impl PathParam for TransferId {
+    const OBJECT: &str = "offer";
+
+    fn parse(text: &str) -> Option<Self> {
+        text.parse().ok().map(Self)
+    }
+
+    fn describe() -> (String, Value) {
+        ("Id of the transfer.".into(), json!({"type": "string", "pattern": TicketId::pattern()}))
+    }
+}
+
+async fn accept(State(app): State<App>, write: WriteContext, Path(TransferId(ticket)): Path<TransferId>) -> JsonResult<TicketOut<'static>> {
+    let done = app.backend.accept_offer(write, ticket).await?;
+    Ok(JsonResponse::written(&done, TicketOut::new(&done.value, false)))
+}
+
+/// Body of `POST /user/ticket/{id}/transfer`.
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct TransferBody {
+    /// E-mail address of the new owner.
+    #[schemars(email, length(max = 254))]
+    to: String,
+}
+
+/// An offer of a ticket.
+#[derive(Serialize, JsonSchema)]
+struct TransferOut<'a> {
+    #[schemars(extend("const" = "transfer"))]
+    object: &'static str,
+    ticket: Text<TicketId>,
+    #[schemars(extend("const" = "pending"))]
+    state: &'static str,
+    to: &'a str,
+    expires_at: Rfc3339,
+    revision: Text<Revision>,
+}
+
+impl<'a> TransferOut<'a> {
+    fn new(transfer: &'a Transfer, revision: Revision) -> Self {
+        let (ticket, expires_at) = (Text(transfer.ticket), Rfc3339(transfer.until));
+        Self { object: "transfer", ticket, state: "pending", to: &transfer.to, expires_at, revision: Text(revision) }
+    }
+}

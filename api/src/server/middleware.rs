@@ -1,0 +1,200 @@
+//! The one middleware, which runs around every handler. It is one function because the order of its checks is a security property:
+//! limit the rate, forward to another shard or else authenticate, check the role and the query, read the body, authenticate again,
+//! limit concurrency.
+//!
+//! Afterwards it turns a problem or a panic into a response, handles `If-None-Match`, sets the common headers and compresses.
+
+use std::net::IpAddr;
+use std::pin::pin;
+
+use axum::body::Body;
+use axum::extract::{Request, State};
+use axum::http::request::Parts;
+use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
+use axum::middleware::Next;
+use axum::response::Response;
+use bytes::Bytes;
+use futures::FutureExt;
+use http_body_util::{BodyExt, Limited};
+use hyper::body::Body as _;
+use tracing::Instrument;
+
+use super::exchange::Exchange;
+use super::forward;
+use crate::backend::Context;
+use crate::endpoint::authenticate::{self, Proof};
+use crate::endpoint::extract::{self, Checked, ClientAddress};
+use crate::endpoint::response::HttpResult;
+use crate::endpoint::{BodyKind, Class, Key, Route, Verb};
+use crate::http::compression::Coding;
+use crate::http::error::{Code, HttpProblem};
+use crate::http::{headers, idempotency};
+use crate::state::{App, AppState};
+
+/// Longest path and query, in bytes.
+const URI_BYTES_MAX: usize = 2048;
+/// Most bytes that are read from a body that is not used.
+const DRAINED_BYTES_MAX: usize = 4 * 1024 * 1024;
+
+/// Checks a request to `route`, runs its handler, and completes the response.
+pub async fn guard(State((app, route)): State<(App, &'static Route)>, from: ClientAddress, request: Request, handler: Next) -> Response {
+    let (parts, mut body) = request.into_parts();
+    let exchange = Exchange::begin(&app, route.method, route.class, &parts.headers);
+    let (uri, coding, expects_continue) = (parts.uri.clone(), Coding::accepted(&parts.headers), expects_continue(&parts.headers));
+    let cx = exchange.context(&app, from.0);
+    let span = exchange.span(route.path, uri.path(), &parts.headers);
+    let responding = async {
+        check_rate(&app, route, from.0, &parts)?;
+        let Some(owner) = forward::owner_elsewhere(&app, route, &parts, &cx).await? else {
+            return check_and_run(&app, route, cx, from.0, parts, &mut body, handler).await;
+        };
+        let is_read = route.method == Verb::Get;
+        let body = if is_read { Bytes::new() } else { read_body(&app, route, &parts.headers, &mut body).await? };
+        let if_none_match = parts.headers.get(header::IF_NONE_MATCH).filter(|_| is_read).cloned();
+        let response = Box::pin(forward::respond(&app, route, cx, owner, exchange.id().clone(), parts, body)).await?;
+        Ok(not_modified(response, if_none_match.as_ref()))
+    };
+    let result = exchange.catch_panic(pin!(responding)).instrument(span.clone()).await;
+    let mut response = app.packed.pack(coding, &uri, exchange.end(&app, &uri.path(), result));
+    span.record("http.response.status_code", i64::from(response.status().as_u16()));
+    span.record("otel.status_code", response.status().is_server_error().then_some("error"));
+    discard(&app, body, expects_continue, &mut response).await;
+    response
+}
+
+fn check_rate(app: &App, route: &Route, from: IpAddr, parts: &Parts) -> HttpResult<()> {
+    if parts.uri.path_and_query().is_some_and(|target| target.as_str().len() > URI_BYTES_MAX) {
+        return Err(HttpProblem::new(Code::UriTooLong, format!("Path and query can have at most {URI_BYTES_MAX} bytes.")));
+    }
+    match route.class {
+        Class::Probe => app.limits.light(from)?,
+        Class::Normal | Class::Login => app.limits.address(from)?,
+    }
+    if route.class == Class::Login {
+        app.limits.login(authenticate::known_device(app, &parts.headers), from)?;
+    }
+    Ok(())
+}
+
+async fn check_and_run(app: &App, route: &Route, cx: Context, from: IpAddr, mut parts: Parts, body: &mut Body, next: Next) -> HttpResult {
+    let target = parts.uri.path_and_query().map_or("", |target| target.as_str());
+    let is_read = route.method == Verb::Get;
+    let who = authenticate::identify(app, route, &parts, &cx).await?;
+    if let Some(caller) = who.caller() {
+        app.limits.user(caller.user)?;
+    }
+    let mut who = authenticate::with_access(app, route, who, &cx, if is_read { Proof::OfReader } else { Proof::Local }).await?;
+    // Calendar programs add their own parameters to the address of a subscription.
+    let known = route.query.as_ref().filter(|_| !parts.uri.path().ends_with(".ics"));
+    known.map_or(Ok(()), |known| extract::check_query(&parts.uri, known))?;
+    let freshness = extract::requested_freshness(&parts.headers, known.and(parts.uri.query()))?;
+    let key = match route.key {
+        Key::None => None,
+        Key::Optional => idempotency::key_of(&parts.headers)?,
+        Key::Required => Some(idempotency::key_of(&parts.headers)?.ok_or_else(idempotency::key_required)?),
+    };
+    let body = if is_read { Bytes::new() } else { read_body(app, route, &parts.headers, body).await? };
+    if !body.is_empty() {
+        check_media_type(route.body_kind, &parts.headers)?;
+    }
+    // The body may have taken long to arrive, and access may have been revoked meanwhile.
+    if authenticate::needs_quorum(route) {
+        who = authenticate::with_access(app, route, who, &cx, Proof::ByQuorum).await?;
+    }
+    // The permit is taken after the body has arrived, so slow senders do not block other clients.
+    let _permit = if route.class == Class::Probe { None } else { Some(app.limits.request()?) };
+    let _share = if route.class == Class::Login { app.limits.log_in_share(from)? } else { None };
+    let caller = who.caller();
+    let request = (route.key != Key::None).then(|| {
+        let scope = caller.map(|caller| caller.user.0.to_le_bytes());
+        app.requests.derive(scope.as_ref().map_or(&[], |scope| &scope[..]), &parts.method, target, key, &body)
+    });
+    let if_none_match = parts.headers.get(header::IF_NONE_MATCH).filter(|_| is_read).cloned();
+    parts.extensions.insert(Checked { cx: Context { grant: who.grant(), ..cx }, freshness, caller, request, body });
+    let mut response = next.run(Request::from_parts(parts, Body::empty())).await;
+    if let Some(problem) = response.extensions_mut().remove::<HttpProblem>() {
+        return Err(problem);
+    }
+    // A request for a certain freshness must reach this node, not a cache on the way.
+    if freshness.is_some() && response.headers().get(header::CACHE_CONTROL) == Some(&headers::CACHE_BRIEFLY) {
+        response.headers_mut().remove(header::CACHE_CONTROL);
+    }
+    Ok(not_modified(response, if_none_match.as_ref()))
+}
+
+/// Turns a response into a 304 if `If-None-Match` lists its ETag.
+pub fn not_modified(mut response: Response, if_none_match: Option<&HeaderValue>) -> Response {
+    if response.headers().get(header::ETAG).is_some_and(|tag| headers::lists_tag(if_none_match, tag.as_bytes())) {
+        *response.status_mut() = StatusCode::NOT_MODIFIED;
+        *response.body_mut() = Body::empty();
+        response.headers_mut().remove(header::CONTENT_TYPE);
+        response.headers_mut().remove(header::CONTENT_ENCODING);
+    }
+    response
+}
+
+/// Whether the client sends the body only when it is asked to.
+pub fn expects_continue(headers: &HeaderMap) -> bool {
+    headers.contains_key(header::EXPECT)
+}
+
+/// Reads the rest of the body after a request was refused early. Otherwise the connection could not be reused, and a reset could destroy
+/// the response. If that is not possible, the response closes the connection.
+pub async fn discard(app: &AppState, body: Body, expects_continue: bool, response: &mut Response) {
+    if !body.is_end_stream() && (expects_continue || !drain(app, body).await) {
+        response.headers_mut().insert(header::CONNECTION, HeaderValue::from_static("close"));
+    }
+}
+
+/// Returns whether the whole body was read. Both the bytes and the time are limited.
+async fn drain(app: &AppState, body: Body) -> bool {
+    if body.size_hint().lower() > DRAINED_BYTES_MAX as u64 {
+        return false;
+    }
+    let mut rest = Limited::new(body, DRAINED_BYTES_MAX);
+    let read = async { while matches!(rest.frame().await, Some(Ok(_))) {} };
+    tokio::time::timeout(app.config.body_timeout, read).await.is_ok() && rest.is_end_stream()
+}
+
+async fn read_body(app: &AppState, route: &Route, headers: &HeaderMap, body: &mut Body) -> HttpResult<Bytes> {
+    let too_large = || HttpProblem::new(Code::PayloadTooLarge, format!("The body can have at most {} bytes.", route.body_max));
+    let length = headers.get(header::CONTENT_LENGTH).and_then(|value| value.to_str().ok()).and_then(|text| text.parse::<u64>().ok());
+    if length.is_some_and(|length| length > route.body_max as u64) {
+        return Err(too_large());
+    }
+    let mut reading = pin!(Limited::new(body, route.body_max).collect());
+    // Most bodies arrive together with the headers, and need no timer.
+    let read = match reading.as_mut().now_or_never() {
+        Some(read) => Ok(read),
+        None => tokio::time::timeout(app.config.body_timeout, reading).await,
+    };
+    match read {
+        Ok(Ok(read)) => Ok(read.to_bytes()),
+        Ok(Err(_)) if length.is_none() => Err(too_large()),
+        Ok(Err(_)) => Err(HttpProblem::new(Code::MalformedRequest, "The body is incomplete.")),
+        Err(_) => Err(HttpProblem::new(Code::RequestTimeout, "The body did not arrive in time.")),
+    }
+}
+
+fn check_media_type(expected: BodyKind, headers: &HeaderMap) -> HttpResult<()> {
+    let kind = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
+    let kind = kind.split(';').next().unwrap_or_default().trim();
+    let is_plain = headers.get(header::CONTENT_ENCODING).is_none_or(|encoding| encoding == "identity");
+    let (is_expected, detail) = match expected {
+        BodyKind::Json => (kind.eq_ignore_ascii_case("application/json"), "Send Content-Type: application/json, without compression."),
+        BodyKind::JsonOrCsv => (
+            ["application/json", "text/csv", "text/tab-separated-values"].iter().any(|known| kind.eq_ignore_ascii_case(known)),
+            "Send Content-Type: application/json or text/csv, without compression.",
+        ),
+        BodyKind::Form => (
+            kind.eq_ignore_ascii_case("application/x-www-form-urlencoded"),
+            "Send Content-Type: application/x-www-form-urlencoded, without compression.",
+        ),
+        // The exact type does not matter: the format is detected from the content.
+        BodyKind::Image => (
+            kind.get(..6).is_some_and(|start| start.eq_ignore_ascii_case("image/")),
+            "Send the image file, with Content-Type: image/jpeg, image/png or image/webp.",
+        ),
+    };
+    if is_expected && is_plain { Ok(()) } else { Err(HttpProblem::new(Code::UnsupportedMediaType, detail)) }
+}

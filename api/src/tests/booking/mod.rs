@@ -1,0 +1,5 @@
+//! Tests of the routes in `route/booking`.
+
+mod prices;
+mod promos;
+mod waitlist;

@@ -1,0 +1,4 @@
+//! Tests of the routes in `route/catalog`.
+
+mod import;
+mod search;

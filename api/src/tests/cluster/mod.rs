@@ -1,0 +1,4 @@
+//! Tests of the routes in `route/cluster`.
+
+mod inspection;
+mod members;

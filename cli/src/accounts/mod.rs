@@ -1,0 +1,4 @@
+//! Commands for accounts and their tokens.
+
+pub mod token;
+pub mod user;

@@ -1,0 +1,4 @@
+//! Commands for holds and prices.
+
+pub(crate) mod hold;
+pub mod price;

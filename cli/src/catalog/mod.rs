@@ -1,0 +1,5 @@
+//! Commands for events, venues and seating plans.
+
+pub mod event;
+pub(crate) mod import;
+pub(crate) mod venue;

@@ -1,0 +1,134 @@
+//! The venues and events of the demo, from `demo/shows.toml`. Their dates count from the day on which the demo is created.
+
+use std::collections::BTreeMap;
+
+use anyhow::Context;
+use jiff::civil::{Time, Weekday};
+use jiff::{RoundMode, Timestamp, ToSpan, Unit, ZonedRound};
+use serde::Deserialize;
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Programme {
+    /// By the key with which shows refer to them.
+    pub venues: BTreeMap<String, Venue>,
+    pub shows: Vec<Show>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Venue {
+    pub name: String,
+    pub address: String,
+    pub city: String,
+    pub country: String,
+    pub time_zone: String,
+    /// The currency of its events.
+    pub currency: String,
+    pub plan: Plan,
+}
+
+/// The seating plan of a venue.
+#[derive(Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Plan {
+    /// A stadium with this capacity.
+    Bowl(u32),
+    /// A hall with this capacity.
+    Hall(u32),
+    /// No seats, but areas with these names and capacities. Each has its own price.
+    Areas(Vec<(String, u32)>),
+    /// The sample chart of seats.io with 8,897 seats.
+    RaceTrack,
+}
+
+/// A file in `demo/photos`.
+#[derive(Clone, Copy, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Photo {
+    Coffee,
+    Rocket,
+}
+
+impl Photo {
+    pub fn jpeg(self) -> &'static [u8] {
+        match self {
+            Self::Coffee => include_bytes!("../../../../demo/photos/coffee.jpg"),
+            Self::Rocket => include_bytes!("../../../../demo/photos/rocket.jpg"),
+        }
+    }
+}
+
+/// An event, and the state of its sale when the demo is ready.
+#[derive(Default, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct Show {
+    pub name: String,
+    pub description: String,
+    pub category: String,
+    pub venue: String,
+    pub performers: Vec<String>,
+    pub palette: String,
+    pub photo: Option<Photo>,
+    pub min_age: u8,
+    /// The day, counted from today.
+    in_days: i64,
+    /// Instead of `in_days`: today or the next such day, from 1 for Monday to 7.
+    weekday: Option<i8>,
+    /// The local time of the start.
+    time: Time,
+    /// How long it lasts, if that is published.
+    pub hours: Option<i64>,
+    /// The price of the best seats, in minor units. Each further level costs a fifth less.
+    pub price: u64,
+    /// Whether simulated buyers keep buying, and the prices follow them.
+    pub follows_demand: bool,
+    pub sold_percent: usize,
+    /// The time until the sale opens, in seconds; `None` = it is open.
+    pub opens_in_s: Option<i64>,
+    /// Whether it has a queue. Early joining ends a minute before the sale opens.
+    pub queue: bool,
+    /// Whether it was postponed by a week.
+    pub postponed: bool,
+}
+
+impl Programme {
+    pub fn read() -> anyhow::Result<Self> {
+        toml::from_str(include_str!("../../../../demo/shows.toml")).context("cannot read the demo's events")
+    }
+}
+
+impl Show {
+    /// When it starts. If that leaves less than an hour to buy tickets, it starts later today, or else tomorrow.
+    pub fn start(&self, venue: &Venue, now: Timestamp) -> anyhow::Result<Timestamp> {
+        let now = now.in_tz(&venue.time_zone)?;
+        let days = match self.weekday {
+            Some(weekday) => Weekday::from_monday_one_offset(weekday)?.since(now.weekday()).into(),
+            None => self.in_days,
+        };
+        let planned = now.checked_add(days.days())?.with().time(self.time).build()?;
+        let half_hours = ZonedRound::new().smallest(Unit::Minute).increment(30).mode(RoundMode::Ceil);
+        let earliest = now.checked_add(1.hour())?.round(half_hours)?;
+        if planned >= earliest {
+            return Ok(planned.timestamp());
+        }
+        Ok(if earliest.date() == now.date() { earliest } else { planned.tomorrow()? }.timestamp())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn at_any_time_all_shows_are_to_come_and_one_is_within_a_day() {
+        let programme = Programme::read().unwrap();
+        // A week with the change to summer time.
+        let first: Timestamp = "2027-03-24T00:10:00Z".parse().unwrap();
+        for now in (0..7 * 24).map(|hours: i64| first + hours.hours()) {
+            let starts = programme.shows.iter().map(|show| show.start(&programme.venues[&show.venue], now).unwrap());
+            let next = starts.min().unwrap();
+            assert!(next >= now + 1.hour() && next < now + 24.hours(), "at {now}, the next show is at {next}");
+        }
+    }
+}

@@ -1,0 +1,188 @@
+//! `boxoffice dev`: a whole cluster on this machine. Three real node processes for each shard, with their own ports and data
+//! directories, a sandbox provider for payments, and the events of the demo.
+
+mod certificates;
+pub mod cluster;
+mod demo;
+mod provider;
+pub mod rush;
+pub mod sandbox;
+pub mod scale;
+
+use std::io::{IsTerminal, Write};
+use std::path::PathBuf;
+use std::process::ExitCode;
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, bail};
+use boxoffice_api::auth::TTL_MAX;
+use boxoffice_cluster_config::file::Config;
+use boxoffice_ledger::command::Role;
+use clap::Args;
+
+use super::accounts::token;
+use boxoffice_sandbox::methods::METHODS;
+use cluster::{LocalCluster, Options};
+use demo::{Crowd, DemoEvent};
+
+/// Arguments.
+#[derive(Args)]
+#[command(after_help = "Examples:\n  boxoffice dev\n  boxoffice dev --fresh --data demo-data | head -1    (one JSON line when ready)")]
+pub struct DevArgs {
+    /// The cluster's data directory. Kept between starts.
+    #[arg(long, default_value = "boxoffice-data", value_name = "DIR")]
+    data: PathBuf,
+    /// Delete the data of earlier runs first.
+    #[arg(long)]
+    fresh: bool,
+    /// Divide the events and accounts among this many shards, with three nodes each.
+    #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u16).range(1..=4))]
+    shards: u16,
+    /// The first of a block of ports: one for each node's HTTP, one for each node's peers, one for the sandbox provider. If one is taken,
+    /// the next free block is used. 0 = any free ports.
+    #[arg(long, default_value_t = 7480)]
+    port: u16,
+    /// Do not create the demo events.
+    #[arg(long)]
+    empty: bool,
+    /// Do not encrypt the traffic between nodes, to measure what TLS costs.
+    #[arg(long)]
+    insecure_peers: bool,
+    /// Let all coordinators manage all events, venues and performers.
+    #[arg(long)]
+    single_organiser: bool,
+    /// Also print all nodes, events and test payment methods.
+    #[arg(long)]
+    verbose: bool,
+}
+
+/// Starts the cluster, and runs until it is stopped.
+///
+/// # Errors
+/// When a node does not start.
+pub fn run(args: DevArgs) -> anyhow::Result<ExitCode> {
+    let begun = Instant::now();
+    if args.fresh && args.data.exists() {
+        if !args.data.join("secret").exists() {
+            bail!("{} does not look like a data directory of `boxoffice dev`, so it is not deleted", args.data.display());
+        }
+        std::fs::remove_dir_all(&args.data).with_context(|| format!("cannot remove {}", args.data.display()))?;
+    }
+    let options =
+        Options { shards: args.shards, insecure_peers: args.insecure_peers, single_organiser: args.single_organiser, is_compared: false };
+    let mut cluster = LocalCluster::start(&args.data, args.port, options)?;
+    let runtime = super::runtime(1)?;
+    let outcome = runtime.block_on(async {
+        cluster.wait_until_ready().await?;
+        let (urls, config) = (cluster.urls(), &cluster.configs[0]);
+        let coordinator = token::sign(config, Role::Coordinator, None, TTL_MAX)?;
+        let operator = token::sign(config, Role::Operator, None, TTL_MAX)?;
+        let crowd = Crowd::new(config, &urls)?;
+        let events = if args.empty { Vec::new() } else { demo::seed(&cluster.data, &urls, &coordinator, &crowd).await? };
+        let claim = claim_link(config, &urls).await?;
+        let (coordinator, operator, claim) = (&coordinator, &operator, claim.as_deref());
+        Ready { urls: &urls, cluster: &cluster, events: &events, coordinator, operator, claim }.print(begun.elapsed(), args.verbose);
+        let live = async {
+            if let Some(event) = events.first() {
+                crowd.keep_buying(event).await;
+            }
+            std::future::pending().await
+        };
+        tokio::select! {
+            outcome = cluster.nodes.watch() => outcome,
+            () = live => Ok(()),
+        }
+    });
+    cluster.nodes.stop();
+    outcome.map(|()| ExitCode::SUCCESS)
+}
+
+/// The data that is printed when the cluster is ready.
+struct Ready<'a> {
+    urls: &'a [String],
+    cluster: &'a LocalCluster,
+    events: &'a [DemoEvent],
+    coordinator: &'a str,
+    operator: &'a str,
+    /// The link to become the first admin, while there is none.
+    claim: Option<&'a str>,
+}
+
+/// The link to become the first admin, if there is none yet.
+async fn claim_link(config: &Config, urls: &[String]) -> anyhow::Result<Option<String>> {
+    let claim = boxoffice_api::client::Client::new(urls.to_vec(), None)?.get("/admin/claim").await?;
+    (claim["claimed"] == false).then(|| super::accounts::user::admin_link(config)).transpose()
+}
+
+impl Ready<'_> {
+    fn print(&self, took: Duration, verbose: bool) {
+        let text = if std::io::stdout().is_terminal() { self.for_people(took, verbose) } else { self.json() };
+        // The cluster runs even if standard output is full or closed.
+        std::thread::spawn(move || writeln!(std::io::stdout(), "{text}"));
+    }
+
+    fn json(&self) -> String {
+        use boxoffice_api::client::json_text as text;
+        let LocalCluster { data, provider, nodes: processes, .. } = self.cluster;
+        let nodes: Vec<String> = processes
+            .children
+            .iter()
+            .zip(self.urls)
+            .map(|((node, child), url)| {
+                let dir = text(&data.join(format!("n{}", node.0)).to_string_lossy());
+                format!(r#"{{"id":{},"url":{},"pid":{},"data_dir":{dir}}}"#, node.0, text(url), child.id())
+            })
+            .collect();
+        let event = |event: &DemoEvent| format!(r#"{{"id":{},"name":{},"seats":{}}}"#, text(&event.id), text(&event.name), event.seats);
+        let events: Vec<String> = self.events.iter().map(event).collect();
+        let provider = format!(
+            r#"{{"url":{},"pid":{},"key_file":{}}}"#,
+            text(&provider.url()),
+            processes.provider.id(),
+            text(&provider.key_file().to_string_lossy()),
+        );
+        let tokens = format!(r#"{{"coordinator":{},"operator":{}}}"#, text(self.coordinator), text(self.operator));
+        let claim = self.claim.map_or("null".into(), text);
+        format!(
+            r#"{{"ready":true,"web":{},"nodes":[{}],"provider":{provider},"events":[{}],"tokens":{tokens},"claim":{claim}}}"#,
+            text(&format!("{}/", self.urls[0])),
+            nodes.join(","),
+            events.join(","),
+        )
+    }
+
+    fn for_people(&self, took: Duration, verbose: bool) -> String {
+        let (first, data) = (&self.urls[0], self.cluster.data.display());
+        let nodes = match self.cluster.configs[0].members[0].shard.count() {
+            1 => "three nodes".to_owned(),
+            shards => format!("{shards} shards of three nodes"),
+        };
+        let mut lines = vec![format!("boxoffice {}: {nodes} and a sandbox for payments. No money moves.\n", env!("CARGO_PKG_VERSION"))];
+        lines.push(format!("  Shop   {first}/"));
+        lines.extend(self.claim.map(|link| format!("  Admin  {link}")));
+        lines.push(format!("  Mail   {data}/mail"));
+        lines.push(format!("  API    {first}/docs"));
+        lines.push(format!("  Try    curl -s {first}/event/search/final\n"));
+        if verbose {
+            lines.extend(self.details());
+        } else {
+            lines.push("--verbose lists nodes, events and test payment methods. --fresh deletes the data and starts over.".into());
+        }
+        lines.push(format!("ready in {:.1} s. Ctrl-C stops everything.", took.as_secs_f64()));
+        lines.join("\n")
+    }
+
+    fn details(&self) -> Vec<String> {
+        let (data, provider) = (self.cluster.data.display(), self.cluster.provider.url());
+        let mut lines: Vec<String> = self.urls.iter().map(|url| format!("  Node   {url}")).collect();
+        lines.push(format!("  Logs   {data}/n1.log to n{}.log, provider.log", self.urls.len()));
+        lines.extend(self.events.iter().map(|event| format!("  Event  {}  {}, {} seats", event.id, event.name, event.seats)));
+        lines.push(format!("\n  The sandbox provider is at {provider}. Payment methods:"));
+        let methods = METHODS.iter().filter(|method| method.token.starts_with("pm_test_"));
+        lines.extend(methods.map(|method| format!("        {:<29} {}", method.token, method.note)));
+        lines.push(format!("  Its ledger:  curl -s -H \"Authorization: Bearer $(cat {data}/provider/key)\" {provider}/sandbox/ledger"));
+        lines.push("  To create events, send `Authorization: Bearer TOKEN`. To get a token:".into());
+        lines.push(format!("        boxoffice token --config {data}/n1.toml --role coordinator\n"));
+        lines
+    }
+}

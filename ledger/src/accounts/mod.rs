@@ -1,0 +1,478 @@
+//! Accounts, and copies of their orders and tickets, which event groups deliver through their outboxes. Records for unknown accounts are
+//! stored, too: a group that was restored to an earlier time gets those accounts back later. Repeated or late records change nothing.
+
+mod account;
+mod check;
+mod cluster;
+mod emails;
+mod erasure;
+mod guests;
+mod holdings;
+mod keys;
+mod notice_queues;
+mod notices;
+mod passwords;
+mod purchase;
+mod sessions;
+mod store;
+mod wrong_passwords;
+
+use alloc::collections::BTreeSet;
+use alloc::format;
+use alloc::string::String;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use crate::audit::{Audit, AuditAction};
+use crate::codec::{self, CodecError};
+use crate::command::{AccountCommand, Role};
+use crate::cow::CowMap;
+use crate::digest::{Accumulator, Digest, RecordHasher, hash_record};
+use crate::ids::{Request, UserId, text};
+use crate::level::Level;
+use crate::machine::Machine;
+use crate::model::change::Change;
+use crate::outcome::{AccountOutcome, Rejection, Reply};
+use crate::requests::{Requests, Write};
+use crate::snapshot::{FrameReader, FrameWriter, Header};
+use crate::time::{Now, Steady, Timestamp};
+
+pub use account::{Account, EmailChange, EmailStep, FormerAddress, Key, Reset, Session};
+pub use check::{ADDRESS_BYTES_MAX, AGENT_BYTES_MAX, KEY_NAME_CHARS_MAX, PASSWORD_HASH_BYTES_MAX, RECORDS_MAX};
+pub use cluster::ClusterIdentity;
+pub use emails::{EMAIL_LINK_TTL, FORMER_ADDRESSES_MAX, UNDO_TTL};
+pub use erasure::Erasure;
+pub use guests::{GUEST_LINK_TTL, GUEST_TTL};
+use holdings::Holdings;
+pub use keys::KEYS_MAX;
+use minicbor::{CborLen, Decode, Encode};
+pub use notice_queues::{Notices, QueuedNotice};
+pub use notices::{AccessEnded, News, Notice};
+pub use passwords::{RESET_TTL, RESETS_MAX};
+pub use sessions::{ROTATION_REPEAT, SESSION_TTL, SESSIONS_MAX};
+pub use wrong_passwords::{FREE_GUESSES, GuessLog};
+
+const MACHINE: &str = "accounts";
+
+/// Record kinds in snapshots, also used as digest tags.
+const ACCOUNT: u8 = 16;
+const PURCHASE: u8 = 17;
+const ERASED: u8 = 18;
+const POINTER: u8 = 19;
+const CLUSTER: u8 = 20;
+const AUDIT_ROOT: u8 = 21;
+const AUDIT_ENTRY: u8 = 22;
+const DENIED_ROOT: u8 = 40;
+const DENIED_ENTRY: u8 = 41;
+const GUESSES: u8 = 24;
+const NOTICES: u8 = 25;
+const NOTICE: u8 = 26;
+const CLOCK: u32 = 15;
+
+/// The account that has, had or is about to get an e-mail address, unless the account still has its first address and this is it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct Pointer {
+    /// The account, which may be in another group.
+    #[n(0)]
+    pub user: UserId,
+    /// The value of the account's `email_changes` that reserved the address.
+    #[n(1)]
+    pub change: u32,
+}
+
+/// The state of a user group.
+#[derive(Clone, Debug, Default)]
+pub struct AccountLedger {
+    now: Now,
+    level: Level,
+    accounts: CowMap<UserId, Arc<Account>>,
+    /// The accounts that still have their first address.
+    emails: CowMap<Arc<str>, UserId>,
+    /// All other addresses.
+    pointers: CowMap<Arc<str>, Pointer>,
+    /// Accounts with an e-mail change in progress.
+    moving: BTreeSet<UserId>,
+    /// Guests who bought nothing, by the time their account was created.
+    guests: BTreeSet<(Timestamp, UserId)>,
+    /// Guests with orders that no e-mail covers yet.
+    uninvited: BTreeSet<UserId>,
+    /// Guests who bought something, by e-mail address; ascending.
+    buyers: CowMap<Arc<str>, Arc<[UserId]>>,
+    /// Guests who handed their tickets over, after the account that got them.
+    heirs: BTreeSet<(UserId, UserId)>,
+    /// Accounts with an erasure in progress.
+    erasing: BTreeSet<UserId>,
+    erased: CowMap<UserId, ()>,
+    identity: ClusterIdentity,
+    audit: Audit,
+    /// The audit trail of denied requests.
+    denied: Audit,
+    /// The network address that the current command came from; empty between commands.
+    asked_from: String,
+    holdings: CowMap<UserId, Arc<Holdings>>,
+    /// Tickets with an offer that was neither withdrawn nor accepted, by the time when it expires.
+    offers: BTreeSet<notices::OfferKey>,
+    guesses: GuessLog,
+    /// Pending e-mails.
+    notices: Notices,
+    requests: Requests,
+    /// Covers accounts, erased ids, pointers, the cluster's identity and purchases. The other fields have their own digests.
+    digest: Accumulator,
+}
+
+/// Read access.
+impl AccountLedger {
+    /// Creates a ledger that remembers at most `limit` requests. The limit must be the same on every replica.
+    pub fn with_request_limit(limit: u64) -> Self {
+        Self { requests: Requests::with_limit(limit), ..Self::default() }
+    }
+
+    /// The wall time of the last applied entry.
+    pub fn at(&self) -> Timestamp {
+        self.now.at
+    }
+
+    /// The times of the last applied entry.
+    pub fn now(&self) -> Now {
+        self.now
+    }
+
+    /// The number of accounts.
+    pub fn user_count(&self) -> usize {
+        self.accounts.len()
+    }
+
+    /// The accounts with a role from `gate` up, by id. It reads all accounts.
+    pub fn staff(&self) -> impl Iterator<Item = &Account> {
+        self.accounts
+            .sorted_where(|account| account.role >= Role::Gate && account.erasure.is_none())
+            .into_iter()
+            .map(|(_, account)| &**account)
+    }
+
+    pub fn user(&self, id: UserId) -> Option<&Account> {
+        self.accounts.get(&id).map(|account| &**account)
+    }
+
+    /// The account with this normalised e-mail, if it is the account's first address.
+    pub fn user_by_email(&self, email: &str) -> Option<&Account> {
+        self.user(*self.emails.get(email)?)
+    }
+
+    /// The account with this normalised e-mail, if it is not the account's first address.
+    pub fn pointer(&self, email: &str) -> Option<Pointer> {
+        self.pointers.get(email).copied()
+    }
+
+    pub fn guesses(&self) -> &GuessLog {
+        &self.guesses
+    }
+
+    /// Accounts with an e-mail change in progress.
+    pub fn pending_email_changes(&self) -> impl Iterator<Item = UserId> {
+        self.moving.iter().copied()
+    }
+
+    /// Guests with orders that no e-mail covers yet, each with its number of orders and its `email_changes`.
+    pub fn unmailed_guests(&self) -> impl Iterator<Item = (UserId, u32, u32)> {
+        let changes = |user| self.user(user).map_or(0, |account| account.email_changes);
+        self.uninvited.iter().map(move |&user| (user, self.order_count(user), changes(user)))
+    }
+
+    fn order_count(&self, user: UserId) -> u32 {
+        self.orders_of(user, None).count() as u32
+    }
+
+    pub fn identity(&self) -> &ClusterIdentity {
+        &self.identity
+    }
+
+    /// The audit trail.
+    pub fn audit(&self) -> &Audit {
+        &self.audit
+    }
+
+    /// The audit trail of denied requests.
+    pub fn denied(&self) -> &Audit {
+        &self.denied
+    }
+
+    pub fn requests(&self) -> &Requests {
+        &self.requests
+    }
+
+    /// The remembered reply to a request: its first reply, or the refusal of another fingerprint.
+    pub fn first_reply(&self, request: Request) -> Option<Reply<AccountOutcome>> {
+        self.requests.first_reply(request, codec::decode).unwrap_or_else(|rejection| Some(rejected(rejection)))
+    }
+}
+
+fn not_found(what: &str) -> Rejection {
+    Rejection::NotFound { what: what.into() }
+}
+
+fn rejected(rejection: Rejection) -> Reply<AccountOutcome> {
+    Reply { outcome: AccountOutcome::Rejected(rejection), replayed: false }
+}
+
+fn reply_of(outcome: Result<AccountOutcome, Rejection>) -> Reply<AccountOutcome> {
+    outcome.map_or_else(rejected, |outcome| Reply { outcome, replayed: false })
+}
+
+impl AccountLedger {
+    /// Runs `act` once per request; a repeat gets the first reply.
+    fn run_once(
+        &mut self,
+        write: Write,
+        well_formed: Result<(), Rejection>,
+        act: impl FnOnce(&mut Self) -> Result<AccountOutcome, Rejection>,
+    ) -> Reply<AccountOutcome> {
+        match well_formed.and_then(|()| self.requests.admit(write, self.now.steady, codec::decode)) {
+            Err(rejection) => return rejected(rejection),
+            Ok(Some(first)) => return first,
+            Ok(None) => {}
+        }
+        let reply = reply_of(act(self));
+        let was_refused = matches!(reply.outcome, AccountOutcome::Rejected(_));
+        self.requests.remember(write, self.now.steady, was_refused, |bytes| codec::write(&reply, bytes));
+        reply
+    }
+
+    fn register(&mut self, account: Account, changes: &mut Vec<Change>) -> Result<AccountOutcome, Rejection> {
+        if self.emails.contains(&*account.email) || self.pointers.contains(&*account.email) {
+            return Err(Rejection::EmailTaken);
+        }
+        if self.accounts.contains(&account.id) {
+            return Err(Rejection::WrongState { detail: "an account with this id exists".into() });
+        }
+        let user = account.id;
+        self.store(account);
+        changes.push(Change::Account { user });
+        Ok(AccountOutcome::Registered { user })
+    }
+
+    fn rename(&mut self, user: UserId, name: &str, changes: &mut Vec<Change>) -> Result<AccountOutcome, Rejection> {
+        self.change(user, changes, |account| {
+            account.name = name.into();
+            Ok(AccountOutcome::Done)
+        })
+    }
+
+    fn set_role(&mut self, user: UserId, role: Role, actor: UserId, changes: &mut Vec<Change>) -> Result<AccountOutcome, Rejection> {
+        let old = self.user(user).ok_or_else(|| not_found("user"))?.role;
+        if old == role {
+            return Ok(AccountOutcome::Done);
+        }
+        if old == Role::Guest || role == Role::Guest {
+            return Err(Rejection::WrongState {
+                detail: "a guest becomes a customer with the link in their e-mail, and no account can become a guest".into(),
+            });
+        }
+        let done = self.change(user, changes, |account| {
+            account.role = role;
+            account.version = account.version.saturating_add(1);
+            Ok(AccountOutcome::Done)
+        })?;
+        self.add_audit_entry(Some(actor), AuditAction::RoleChanged, text(user), &format!("{old:?} -> {role:?}"));
+        Ok(done)
+    }
+}
+
+impl AccountLedger {
+    fn execute(&mut self, command: &AccountCommand, changes: &mut Vec<Change>) -> Reply<AccountOutcome> {
+        match command {
+            _ if self.is_closed_to(command) => rejected(not_found("user")),
+            AccountCommand::Rename { request, user, name } => {
+                self.run_once(request.changes(user.slot()), check::name(name), |ledger| ledger.rename(*user, name, changes))
+            }
+            AccountCommand::Erasure { user, command } => reply_of(self.erasure(*user, command, changes)),
+            AccountCommand::Register { request, user, email, name, password_hash, role } => {
+                let well_formed = check::register(email, name, password_hash).and_then(|()| check::not_guest(*role));
+                self.run_once(request.changes(user.slot()), well_formed, |ledger| {
+                    let (email, name) = (Arc::from(email.as_str()), name.clone());
+                    let (password_hash, opened_at) = (password_hash.clone(), ledger.now.at);
+                    ledger.register(Account::new(*user, email, name, password_hash, *role, opened_at), changes)
+                })
+            }
+            AccountCommand::SetRole { request, user, role, actor } => {
+                self.run_once(request.changes(user.slot()), Ok(()), |ledger| ledger.set_role(*user, *role, *actor, changes))
+            }
+            AccountCommand::Deliver { records } => reply_of(check::deliver(records).map(|()| {
+                self.deliver(records, changes);
+                AccountOutcome::Done
+            })),
+            AccountCommand::Pulse => reply_of(Ok(AccountOutcome::Done)),
+            AccountCommand::Raise(level) => {
+                self.level = self.level.max(*level);
+                reply_of(Ok(AccountOutcome::Done))
+            }
+            // Guests have no password and no API keys.
+            AccountCommand::Password { user, .. } | AccountCommand::Key { user, .. } if self.is_guest(*user) => rejected(not_found("user")),
+            AccountCommand::Email { user, command } if self.is_guest(*user) && !command.is_about_an_address() => {
+                rejected(not_found("user"))
+            }
+            AccountCommand::WrongPassword { email } => reply_of(check::email(email).map(|()| {
+                self.guesses.add(email, self.now.steady);
+                AccountOutcome::Done
+            })),
+            AccountCommand::EventChanged { request, event, known_start, starts_at } => {
+                self.run_once(request.changes(event.slot()), Ok(()), |ledger| {
+                    ledger.queue_event_notices(*event, News::Changed { known_start: *known_start, starts_at: *starts_at });
+                    Ok(AccountOutcome::Done)
+                })
+            }
+            AccountCommand::WebhookDisabled { request, user, webhook } => self.run_once(request.changes(user.slot()), Ok(()), |ledger| {
+                ledger.queue_access_notice(*user, News::WebhookDisabled(*webhook));
+                Ok(AccountOutcome::Done)
+            }),
+            AccountCommand::Mailed { mail, numbers } => {
+                self.notices.remove(*mail, numbers);
+                reply_of(Ok(AccountOutcome::Done))
+            }
+            AccountCommand::Session { user, command } => self.session(*user, command, changes),
+            AccountCommand::Password { user, command } => self.password(*user, command, changes),
+            AccountCommand::Email { user, command } => self.email(*user, command, changes),
+            AccountCommand::Guest { user, command } => self.guest(*user, command, changes),
+            AccountCommand::Key { user, command } => self.key(*user, command, changes),
+            AccountCommand::Cluster(command) => self.cluster(command),
+            AccountCommand::Audited(_) => rejected(check::malformed("", "an audited command cannot contain another audited command")),
+            AccountCommand::Denied { actor, address, what, times } => {
+                let detail = format!("{times} times");
+                self.denied.push(self.now.at, Some(*actor), AuditAction::RequestDenied, what, &detail, address);
+                reply_of(Ok(AccountOutcome::Done))
+            }
+        }
+    }
+}
+
+impl Machine for AccountLedger {
+    type Command = AccountCommand;
+    type Outcome = AccountOutcome;
+
+    fn apply(&mut self, now: impl Into<Now>, command: &AccountCommand, changes: &mut Vec<Change>) -> Reply<AccountOutcome> {
+        self.advance(now.into());
+        self.requests.prune(self.now.steady);
+        match command {
+            AccountCommand::Audited(asked) => {
+                let is_over = |account: &Account| asked.version.is_some_and(|version| version < account.version);
+                if let Some(account) = self.user(asked.actor).filter(|account| is_over(account)) {
+                    return rejected(Rejection::VersionMismatch { current: account.version.into() });
+                }
+                self.asked_from.clone_from(&asked.address);
+                let reply = self.execute(&asked.command, changes);
+                self.asked_from.clear();
+                reply
+            }
+            plain => self.execute(plain, changes),
+        }
+    }
+
+    fn level(&self) -> Level {
+        self.level
+    }
+
+    fn raise(level: Level) -> AccountCommand {
+        AccountCommand::Raise(level)
+    }
+
+    fn next_deadline(&self) -> Option<Steady> {
+        self.next_expired_offer()
+    }
+
+    fn digest(&self) -> Digest {
+        let mut digest = self.digest;
+        digest.merge(self.requests.accumulator());
+        digest.merge(self.audit.accumulator());
+        digest.merge(self.denied.accumulator());
+        digest.merge(self.guesses.accumulator());
+        digest.merge(self.notices.accumulator());
+        digest.add(self.level.hash());
+        digest.add(RecordHasher::new(CLOCK).now(self.now).u64(self.requests.limit()).finish());
+        digest.digest()
+    }
+
+    fn check_invariants(&self) -> Result<(), String> {
+        self.requests.check_invariants()?;
+        self.audit.check()?;
+        self.denied.check()?;
+        self.guesses.check()?;
+        self.notices.check()?;
+        let mut digest = self.check_accounts()?;
+        self.check_purchases(&mut digest)?;
+        if digest == self.digest { Ok(()) } else { Err(String::from("the digest of the accounts does not match")) }
+    }
+
+    fn write_snapshot(&self, sink: &mut dyn FnMut(&[u8])) {
+        let header = Header { machine: MACHINE, now: self.now, request_limit: self.requests.limit(), level: self.level };
+        let mut writer = FrameWriter::new(sink, &header);
+        self.accounts.sorted().into_iter().for_each(|(_, account)| writer.record(ACCOUNT, &**account));
+        self.write_purchases(&mut writer);
+        self.erased.sorted().into_iter().for_each(|(user, ())| writer.record(ERASED, user));
+        for (email, pointer) in self.pointers.sorted() {
+            writer.record(POINTER, &(&**email, *pointer));
+        }
+        if self.identity != ClusterIdentity::default() {
+            writer.record(CLUSTER, &self.identity);
+        }
+        self.audit.write_snapshot(&mut writer, AUDIT_ROOT, AUDIT_ENTRY);
+        self.denied.write_snapshot(&mut writer, DENIED_ROOT, DENIED_ENTRY);
+        self.guesses.records().for_each(|record| writer.record(GUESSES, &record));
+        writer.record(NOTICES, &self.notices.next_number());
+        self.notices.all().for_each(|queued| writer.record(NOTICE, queued));
+        self.requests.write_snapshot(&mut writer);
+        writer.finish(self.digest());
+    }
+
+    fn read_snapshot(frames: &mut dyn Iterator<Item = Vec<u8>>) -> Result<Self, CodecError> {
+        let (mut reader, header) = FrameReader::new(frames, MACHINE)?;
+        let mut ledger = Self { now: header.now, level: header.level, ..Self::with_request_limit(header.request_limit) };
+        while let Some((kind, bytes)) = reader.next_record()? {
+            ledger.read_record(kind, bytes)?;
+        }
+        reader.finish(ledger.digest())?;
+        Ok(ledger)
+    }
+
+    fn encode_command(command: &AccountCommand) -> Vec<u8> {
+        codec::encode(command)
+    }
+
+    fn decode_command(bytes: &[u8]) -> Result<AccountCommand, CodecError> {
+        let command = codec::decode(bytes)?;
+        if let AccountCommand::Raise(level) = &command {
+            level.check_supported()?;
+        }
+        Ok(command)
+    }
+
+    fn encode_reply(reply: &Reply<AccountOutcome>) -> Vec<u8> {
+        codec::encode(reply)
+    }
+
+    fn decode_reply(bytes: &[u8]) -> Result<Reply<AccountOutcome>, CodecError> {
+        codec::decode(bytes)
+    }
+
+    fn malformed(detail: &str) -> Reply<AccountOutcome> {
+        rejected(check::malformed("", detail))
+    }
+
+    fn pulse() -> AccountCommand {
+        AccountCommand::Pulse
+    }
+}
+
+fn hash_account(account: &Account) -> u128 {
+    hash_record(ACCOUNT, account)
+}
+
+fn hash_pointer(email: &str, pointer: Pointer) -> u128 {
+    hash_record(POINTER, &(email, pointer))
+}
+
+fn hash_identity(cluster: &ClusterIdentity) -> u128 {
+    hash_record(CLUSTER, cluster)
+}
+
+#[cfg(test)]
+mod tests;

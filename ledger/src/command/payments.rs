@@ -1,0 +1,328 @@
+//! Commands of an event group about money: payment attempts, refunds and disputes. Messages about an attempt or a refund carry no request
+//! id: the id of the attempt or refund identifies them, and a repeat changes nothing.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use crate::ids::{AttemptId, EventId, HoldId, OrderId, RefundId, Request, TicketId, UserId};
+use crate::model::orders::{Actor, DisputeState, InPerson, RefundReport};
+use crate::time::{Millis, Timestamp};
+use minicbor::{CborLen, Decode, Encode};
+use strum::{EnumString, IntoStaticStr, VariantNames};
+
+/// Whether staff, or also buyers, may refund tickets. Orders of a cancelled event are always refunded.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr, VariantNames, EnumString)]
+#[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
+pub enum RefundWho {
+    #[default]
+    #[n(0)]
+    Staff,
+    /// The buyer too, under the terms of the policy.
+    #[n(1)]
+    Buyer,
+    /// Neither staff nor the buyer.
+    #[n(2)]
+    Nobody,
+}
+
+/// The refund policy of an event. Once seats are held or sold, it can only improve.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct RefundPolicy {
+    #[n(0)]
+    pub who: RefundWho,
+    /// The buyer's deadline, as a fixed time.
+    #[n(1)]
+    pub until: Option<Timestamp>,
+    /// The share of each price that is kept when the buyer asks for the refund, in basis points (1/100 of a percent), at most 10,000.
+    #[n(2)]
+    pub keep_bps: u32,
+    /// The amount that is kept of each ticket in addition, in minor units.
+    #[n(3)]
+    pub keep_fixed: u64,
+    /// The buyer's deadline, as a time before the start. It moves with the start, and is ignored if there is a fixed one.
+    #[n(4)]
+    pub before_start: Option<Millis>,
+}
+
+impl RefundPolicy {
+    /// The refund in minor units for `tickets` tickets that cost `value` in total. Rounded down.
+    pub fn refund(&self, value: u64, tickets: u64) -> u64 {
+        let share = u128::from(value) * u128::from(self.keep_bps);
+        // Kept amounts round up, so that a refund never exceeds the promise.
+        let kept = share.div_ceil(10_000) + u128::from(self.keep_fixed) * u128::from(tickets);
+        u64::try_from(u128::from(value).saturating_sub(kept)).unwrap_or(0)
+    }
+
+    /// The buyer's deadline for an event with this start. Without one in the policy, it is the start: gates may be offline, so the ledger
+    /// does not know who is already inside.
+    pub fn deadline(&self, start: Timestamp) -> Timestamp {
+        self.until.unwrap_or(Timestamp(start.0.saturating_sub(self.before_start.map_or(0, |before| before.0.saturating_mul(1000)))))
+    }
+
+    /// Whether buyers get everything under this policy that `promised` gives them, for an event with this start.
+    pub fn is_as_good_as(&self, promised: &Self, start: Timestamp) -> bool {
+        match (promised.who, self.who) {
+            (RefundWho::Nobody, _) | (RefundWho::Staff, RefundWho::Staff | RefundWho::Buyer) => true,
+            (RefundWho::Buyer, RefundWho::Buyer) => {
+                self.deadline(start) >= promised.deadline(start)
+                    && self.keep_bps <= promised.keep_bps
+                    && self.keep_fixed <= promised.keep_fixed
+            }
+            _ => false,
+        }
+    }
+
+    /// The first invalid field, and the allowed values.
+    pub fn invalid_field(&self) -> Option<(&'static str, &'static str)> {
+        if self.keep_bps > 10_000 {
+            return Some(("/terms/refunds/keep_bps", "at most 10,000 basis points"));
+        }
+        let limit = crate::limits::PRICE_MAX;
+        (self.keep_fixed > limit).then_some(("/terms/refunds/keep_fixed", "at most 1,000,000,000,000 minor units"))
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+#[cbor(flat)]
+pub enum MoneyCommand {
+    /// The provider knows the attempt, and may be waiting for the buyer. If the attempt has failed already, it must be cancelled there.
+    #[n(0)]
+    Note {
+        #[n(0)]
+        event: EventId,
+        #[n(1)]
+        order: OrderId,
+        #[n(2)]
+        attempt: AttemptId,
+        /// The provider's own id of the attempt, at most 255 bytes.
+        #[n(3)]
+        reference: String,
+        /// Where the buyer must confirm the payment (3-D Secure), at most 2,048 bytes; `None` = nowhere.
+        #[n(4)]
+        action: Option<String>,
+        /// How long the buyer may take for that, in milliseconds from the start of the attempt.
+        #[n(5)]
+        bank_time_ms: u64,
+    },
+    /// The provider cancelled a failed attempt, or the reservation of an order that was fully refunded before its capture.
+    #[n(2)]
+    Voided {
+        #[n(0)]
+        event: EventId,
+        #[n(1)]
+        order: OrderId,
+        #[n(2)]
+        attempt: AttemptId,
+    },
+    /// The reserved money can no longer be captured. The order is cancelled, its tickets are void, and its seats are for sale again.
+    #[n(3)]
+    CaptureFailed {
+        #[n(0)]
+        event: EventId,
+        #[n(1)]
+        order: OrderId,
+        #[n(2)]
+        attempt: AttemptId,
+        /// The provider's code, at most 64 bytes.
+        #[n(3)]
+        code: String,
+    },
+    /// Refund an order: void these tickets, or all that are left, or refund a free amount without voiding any (staff only). When staff
+    /// refund all that is left, this includes what failed refunds still owe.
+    #[n(4)]
+    Refund {
+        #[n(0)]
+        request: Request,
+        #[n(1)]
+        event: EventId,
+        #[n(2)]
+        order: OrderId,
+        #[n(3)]
+        refund: RefundId,
+        /// The tickets to void. If this is empty and no amount is given, all that are left.
+        #[n(4)]
+        tickets: Vec<TicketId>,
+        /// The amount in minor units; `None` = the price of the tickets, or what the refund policy allows when their owner asks.
+        #[n(5)]
+        amount: Option<u64>,
+        /// Only staff may refund checked-in tickets or set an amount.
+        #[n(6)]
+        actor: Actor,
+        /// The reason, at most 255 characters.
+        #[n(7)]
+        reason: String,
+        /// Whether the seats become Blocked instead of Available.
+        #[n(8)]
+        block: bool,
+        /// The buyer's deadline for the event's present start, which only the catalog knows. A fixed deadline in the terms applies, too.
+        #[n(9)]
+        until: Option<Timestamp>,
+        /// The provider refunds only multiples of this amount; 0 = any amount.
+        #[n(10)]
+        step: u64,
+    },
+    /// The provider reported refunds of an order's payment: ours, and those made in its dashboard.
+    #[n(5)]
+    RefundsReported {
+        #[n(0)]
+        event: EventId,
+        #[n(1)]
+        order: OrderId,
+        /// At most [`REPORTS_MAX`](crate::limits::REPORTS_MAX), failed ones first.
+        #[n(2)]
+        refunds: Vec<RefundReport>,
+        /// The account that is told of a failure.
+        #[n(3)]
+        organiser: UserId,
+    },
+    /// The provider refused to create a refund. The tickets stay void, and staff can try again.
+    #[n(6)]
+    RefundRefused {
+        #[n(0)]
+        event: EventId,
+        #[n(1)]
+        order: OrderId,
+        #[n(2)]
+        refund: RefundId,
+        /// The amount that was refused, in minor units. If the refund has shrunk since, the command has no effect.
+        #[n(3)]
+        amount: u64,
+        /// The provider's code, at most 64 bytes.
+        #[n(4)]
+        code: String,
+        /// The account that is told.
+        #[n(5)]
+        organiser: UserId,
+    },
+    /// Staff paid what failed refunds owed in another way, such as by bank transfer. Recorded as a refund of zero.
+    #[n(1)]
+    PaidElsewhere {
+        #[n(0)]
+        request: Request,
+        #[n(1)]
+        event: EventId,
+        #[n(2)]
+        order: OrderId,
+        #[n(3)]
+        refund: RefundId,
+        #[n(4)]
+        staff: UserId,
+        /// How it was paid, at most 255 characters.
+        #[n(5)]
+        reason: String,
+    },
+    /// Sell a hold at the box office, without the provider.
+    #[n(9)]
+    SellInPerson {
+        #[n(0)]
+        request: Request,
+        #[n(1)]
+        event: EventId,
+        /// A hold of the seller, for which no payment has been started.
+        #[n(2)]
+        hold: HoldId,
+        /// The id for the order.
+        #[n(3)]
+        order: OrderId,
+        /// The account that gets the tickets.
+        #[n(4)]
+        buyer: UserId,
+        #[n(5)]
+        sale: InPerson,
+    },
+    /// Refund the next orders of a cancelled event.
+    #[n(7)]
+    RefundNext {
+        #[n(0)]
+        event: EventId,
+        /// The number of orders: 1 to 200.
+        #[n(1)]
+        limit: u32,
+        /// The provider refunds only multiples of this amount; 0 = any amount.
+        #[n(2)]
+        step: u64,
+    },
+    /// The provider reported the state of a dispute. A lost one voids all tickets.
+    #[n(8)]
+    Dispute {
+        #[n(0)]
+        event: EventId,
+        #[n(1)]
+        order: OrderId,
+        /// The provider's own id of the dispute, at most 255 bytes.
+        #[n(2)]
+        dispute: String,
+        #[n(3)]
+        state: DisputeState,
+        /// The disputed amount, in minor units.
+        #[n(4)]
+        amount: u64,
+        /// The account that is told.
+        #[n(5)]
+        organiser: UserId,
+    },
+}
+
+impl MoneyCommand {
+    pub fn event(&self) -> EventId {
+        match self {
+            Self::Note { event, .. }
+            | Self::Voided { event, .. }
+            | Self::CaptureFailed { event, .. }
+            | Self::Refund { event, .. }
+            | Self::RefundsReported { event, .. }
+            | Self::RefundRefused { event, .. }
+            | Self::PaidElsewhere { event, .. }
+            | Self::RefundNext { event, .. }
+            | Self::SellInPerson { event, .. }
+            | Self::Dispute { event, .. } => *event,
+        }
+    }
+
+    /// The request id of the commands that a client sends.
+    #[deny(clippy::wildcard_enum_match_arm)]
+    pub fn request(&self) -> Option<Request> {
+        match self {
+            Self::Refund { request, .. } | Self::PaidElsewhere { request, .. } | Self::SellInPerson { request, .. } => Some(*request),
+            Self::Note { .. }
+            | Self::Voided { .. }
+            | Self::CaptureFailed { .. }
+            | Self::RefundsReported { .. }
+            | Self::RefundRefused { .. }
+            | Self::RefundNext { .. }
+            | Self::Dispute { .. } => None,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_share_and_a_fixed_amount_of_each_ticket_are_kept() {
+        let policy = |keep_bps, keep_fixed| RefundPolicy { keep_bps, keep_fixed, ..RefundPolicy::default() };
+        let cases = [
+            (policy(0, 0), 5000, 1, 5000),
+            (policy(1000, 0), 5000, 1, 4500),
+            (policy(1000, 150), 10_000, 2, 8700),
+            (policy(333, 0), 101, 1, 97), // 3.3633 is kept as 4
+            (policy(10_000, 0), 5000, 1, 0),
+            (policy(0, 6000), 5000, 1, 0),
+            (policy(10_000, u64::MAX), u64::MAX, u64::MAX, 0),
+        ];
+        for (policy, value, tickets, expected) in cases {
+            assert_eq!(policy.refund(value, tickets), expected, "{policy:?} of {value}");
+        }
+    }
+
+    #[test]
+    fn a_policy_cannot_keep_more_than_the_price() {
+        assert_eq!(RefundPolicy::default().invalid_field(), None);
+        let wild = RefundPolicy { keep_bps: 10_001, ..RefundPolicy::default() };
+        assert_eq!(wild.invalid_field().map(|fault| fault.0), Some("/terms/refunds/keep_bps"));
+        let wild = RefundPolicy { keep_fixed: u64::MAX, ..RefundPolicy::default() };
+        assert_eq!(wild.invalid_field().map(|fault| fault.0), Some("/terms/refunds/keep_fixed"));
+    }
+}

@@ -1,0 +1,18 @@
+//! The records and values of each area, which commands, state machines and other crates share. Nothing here applies a command.
+
+pub mod backup;
+pub mod change;
+pub mod demand;
+pub mod journal;
+pub mod members;
+pub mod merkle;
+pub mod orders;
+pub mod origin;
+pub mod plan;
+pub mod pricing;
+pub mod promos;
+pub mod queue;
+pub mod ticket_types;
+pub mod tickets;
+pub mod visitors;
+pub mod webhooks;

@@ -1,0 +1,373 @@
+//! Orders, payment attempts and tickets: their records, and the allowed state transitions. The effects on seats are in `seats`.
+//!
+//! ```text
+//! order    AwaitingPayment -> Confirmed -> PartRefunded -> Refunded
+//!                          -> Failed       (all of them) -> Cancelled, when the reserved money cannot be captured
+//!                                          (all of them) -> ChargedBack, when a dispute is lost
+//! attempt  Created -> [Unknown ->] [RequiresAction ->] Authorized -> Captured
+//!          live states -> Failed                       Authorized -> Voided | CaptureFailed
+//! refund   Requested -> [Done ->] Failed
+//! ```
+//! The entry that confirms the order sets `Authorized`, which is the decision to capture. `Failed` is the decision never to capture, so it
+//! frees the seats without waiting for the provider. Attempts change state only along these arrows, so late or repeated messages of the
+//! provider change nothing: `Failed` cannot overwrite an authorization, and an authorization cannot revive a failed attempt.
+
+mod dispute;
+mod movements;
+mod refund;
+
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+pub use dispute::{DISPUTES_MAX, Dispute, DisputeState};
+pub use movements::{Movement, Takings, included_tax};
+pub use refund::{Actor, OpenRefund, REFUNDS_MAX, Refund, RefundReport};
+
+use super::plan::{AreaIndex, LevelIndex, SeatIndex};
+use super::promos::Applied;
+use super::ticket_types::TypeNumber;
+use crate::codec::{self, CodecError};
+use crate::ids::{AttemptId, EventId, HoldId, OrderId, TicketId, UserId};
+use crate::money::Currency;
+use crate::states::{AttemptState, OrderState};
+use crate::time::{Millis, Now, Steady, Timestamp};
+use minicbor::{CborLen, Decode, Encode};
+use strum::{EnumString, IntoStaticStr, VariantNames};
+
+/// The most payment attempts of one order that may fail because of the buyer or their card.
+pub const DECLINES_MAX: usize = 3;
+
+/// The most payment attempts of one order, including those that failed because of the provider or our account there.
+pub const ATTEMPTS_MAX: usize = 10;
+
+/// An attempt fails after this long, unless it is authorized or waits for the buyer.
+pub const RESPONSE_TIME: Millis = Millis::from_secs(30);
+
+/// The end of a hold does not shorten the buyer's time at the bank below this.
+pub const BANK_TIME_MIN: Millis = Millis::from_mins(1);
+
+/// Codes of failed attempts that are boxoffice's own. All others are the provider's decline codes.
+pub mod failure {
+    /// The provider did not decide in time, or refused the request because of our account. Not the buyer's fault.
+    pub const PROVIDER_ERROR: &str = "provider_error";
+    /// The provider does not know the token of the payment method. The checkout page or its key is wrong, not the card.
+    pub const UNKNOWN_METHOD: &str = "unknown_payment_method";
+    /// The buyer did not confirm the payment at their bank in time.
+    pub const TIMED_OUT: &str = "timed_out";
+    /// The buyer paid in another way or released the hold, or the payment was cancelled at the provider.
+    pub const CANCELLED: &str = "canceled";
+    pub const EVENT_CANCELLED: &str = "event_cancelled";
+}
+
+/// A seat, or a place in an area.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen)]
+#[cbor(flat)]
+pub enum TicketPlace {
+    /// A numbered seat.
+    #[n(0)]
+    Seat(#[n(0)] SeatIndex),
+    /// A place in this area.
+    #[n(1)]
+    Area(#[n(0)] AreaIndex),
+}
+
+/// A ticket that was issued.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct Ticket {
+    #[n(0)]
+    pub place: TicketPlace,
+    #[n(1)]
+    pub level: LevelIndex,
+    /// The amount paid, in minor units: the price for its type, minus a share of the discount.
+    #[n(2)]
+    pub price: u64,
+    /// Incremented by each change, from 1.
+    #[n(3)]
+    pub epoch: u32,
+    /// Whether the ticket is void. Final.
+    #[n(4)]
+    pub void: bool,
+    /// `None` = the full price.
+    #[n(5)]
+    pub ticket_type: Option<TypeNumber>,
+}
+
+/// One attempt to pay an order.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct Attempt {
+    /// Also the idempotency key at the provider.
+    #[n(0)]
+    pub id: AttemptId,
+    #[n(1)]
+    pub state: AttemptState,
+    #[n(2)]
+    pub begun_at: Timestamp,
+    /// The start in steady time, from which durations are measured.
+    #[n(3)]
+    pub begun: Steady,
+    /// The provider's token for the payment method.
+    #[cbor(n(4), with = "crate::codec::shared")]
+    pub method: Arc<str>,
+    /// Why the attempt failed: the provider's decline code, or one of [`failure`]. Empty otherwise.
+    #[cbor(n(5), with = "crate::codec::shared")]
+    pub code: Arc<str>,
+    /// The provider's own id of the attempt; empty until the provider returns it.
+    #[cbor(n(6), with = "crate::codec::shared")]
+    pub reference: Arc<str>,
+    /// When the attempt fails if it is still live.
+    #[n(7)]
+    pub deadline: Steady,
+    /// The URL where the buyer must confirm the payment, while this is required.
+    #[cbor(n(8), with = "crate::codec::shared", has_nil)]
+    pub action: Option<Arc<str>>,
+    /// When it was authorized or failed; zero = not yet, or unknown.
+    #[n(9)]
+    pub decided_at: Timestamp,
+    /// Whether it has failed, and the provider has not confirmed yet that it is cancelled there.
+    #[n(10)]
+    pub must_cancel: bool,
+}
+
+/// The confirmation of an order.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct Confirmation {
+    /// Ticket `i` has the id `TicketId::of_order(order, i)`.
+    #[n(0)]
+    pub order: OrderId,
+    #[n(1)]
+    pub hold: HoldId,
+    /// The receipt number, consecutive within the event, from 1.
+    #[n(2)]
+    pub receipt: u64,
+    #[n(3)]
+    pub tickets: u32,
+    /// In minor units.
+    #[n(4)]
+    pub total: u64,
+    #[n(5)]
+    pub currency: Currency,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct Order {
+    #[n(0)]
+    pub id: OrderId,
+    #[n(1)]
+    pub hold: HoldId,
+    #[n(2)]
+    pub user: UserId,
+    /// The total that was quoted for the hold, in minor units: the prices of its tickets minus the discount.
+    #[n(3)]
+    pub total: u64,
+    #[cbor(n(4), with = "crate::codec::shared", has_nil)]
+    pub promo: Option<Arc<Applied>>,
+    /// The total of all refunds except failed ones, in minor units.
+    #[n(5)]
+    pub refunded: u64,
+    #[n(6)]
+    pub state: OrderState,
+    /// The receipt number, consecutive within the event, from 1; 0 until the order is confirmed.
+    #[n(7)]
+    pub receipt: u64,
+    /// Incremented by each change that is delivered to the buyer's group, from 1 at confirmation.
+    #[n(8)]
+    pub revision: u32,
+    /// Zero until the order is confirmed.
+    #[n(9)]
+    pub confirmed_at: Timestamp,
+    /// Oldest first, at most [`ATTEMPTS_MAX`]. Only the last one can be in progress.
+    #[cbor(n(10), decode_with = "crate::codec::exact")]
+    pub attempts: Vec<Attempt>,
+    /// In order of their ordinals; empty until the order is confirmed.
+    #[cbor(n(11), with = "crate::codec::shared")]
+    pub tickets: Arc<[Ticket]>,
+    /// Oldest first. At most one per ticket, plus [`REFUNDS_MAX`] refunds of free amounts, plus those made at the provider.
+    #[cbor(n(13), decode_with = "crate::codec::exact")]
+    pub refunds: Vec<Refund>,
+    /// The latest disputes about the payment, oldest first; at most [`DISPUTES_MAX`].
+    #[n(14)]
+    pub disputes: Vec<Dispute>,
+    /// A keyed hash of the payment card, or of the network address if a guest's order is free; 0 = unknown.
+    #[n(15)]
+    pub card: u64,
+    /// Set if it was sold at the box office. The provider then knows nothing of it.
+    #[cbor(n(16), with = "crate::codec::shared", has_nil)]
+    pub in_person: Option<Arc<InPerson>>,
+}
+
+/// A sale at the box office.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct InPerson {
+    #[n(0)]
+    pub seller: UserId,
+    #[n(1)]
+    pub tender: Tender,
+}
+
+/// How a buyer pays at the box office.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen, IntoStaticStr, VariantNames, EnumString)]
+#[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
+pub enum Tender {
+    #[n(0)]
+    Cash,
+    /// By card, at a terminal that is not connected to boxoffice.
+    #[n(1)]
+    Terminal,
+    /// Not at all: the total of the order is zero.
+    #[n(2)]
+    Free,
+}
+
+/// The effect of a message about an attempt.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Move {
+    /// The attempt changes its state.
+    Moves,
+    /// No effect: the attempt has already reached this state, or a later one.
+    Repeat,
+    /// Refused: the attempt cannot reach this state any more.
+    Refused,
+}
+
+impl Attempt {
+    /// A new attempt with only these fields set.
+    pub fn new(id: AttemptId, state: AttemptState, now: Now) -> Self {
+        let none: Arc<str> = Arc::default();
+        Self {
+            id,
+            state,
+            begun_at: now.at,
+            begun: now.steady,
+            method: none.clone(),
+            code: none.clone(),
+            reference: none,
+            deadline: Steady(0),
+            action: None,
+            decided_at: Timestamp(0),
+            must_cancel: false,
+        }
+    }
+
+    /// Whether it can still be authorized. Its seats are pinned meanwhile.
+    pub fn is_live(&self) -> bool {
+        matches!(self.state, AttemptState::Created | AttemptState::Unknown | AttemptState::RequiresAction)
+    }
+
+    /// Whether the payment worker still has work to do for it.
+    pub fn is_open(&self) -> bool {
+        self.is_live() || self.must_cancel || self.state == AttemptState::Authorized
+    }
+
+    /// Whether it failed for a reason that is not the buyer's.
+    pub fn is_our_failure(&self) -> bool {
+        matches!(&*self.code, failure::PROVIDER_ERROR | failure::UNKNOWN_METHOD)
+    }
+
+    /// The effect of a message that the attempt has reached `state`.
+    pub fn step(&self, state: AttemptState) -> Move {
+        use AttemptState::*;
+        let from = self.state;
+        let moves = match state {
+            Created => false,
+            Unknown => from == Created,
+            RequiresAction => matches!(from, Created | Unknown),
+            Authorized | Failed => self.is_live(),
+            Captured | Voided | CaptureFailed => from == Authorized,
+        };
+        let repeat = from == state
+            || match state {
+                Created | Unknown | RequiresAction => true,
+                Authorized => from == Captured,
+                Failed | Captured | Voided | CaptureFailed => false,
+            };
+        match (moves, repeat) {
+            (true, _) => Move::Moves,
+            (false, true) => Move::Repeat,
+            (false, false) => Move::Refused,
+        }
+    }
+}
+
+impl Order {
+    /// The order's record, as in snapshots.
+    pub fn to_bytes(&self) -> Vec<u8> {
+        codec::record(self)
+    }
+
+    /// # Errors
+    /// When the bytes are not those of [`Order::to_bytes`].
+    pub fn from_bytes(bytes: &[u8]) -> Result<Self, CodecError> {
+        codec::read_record(bytes)
+    }
+
+    /// The index of an attempt.
+    pub fn attempt(&self, id: AttemptId) -> Option<usize> {
+        self.attempts.iter().position(|attempt| attempt.id == id)
+    }
+
+    /// Whether the buyer may start another attempt once the last one has failed.
+    pub fn has_attempts_left(&self) -> bool {
+        self.attempts.len() < ATTEMPTS_MAX && self.attempts.iter().filter(|attempt| !attempt.is_our_failure()).count() < DECLINES_MAX
+    }
+
+    /// The attempt whose money was captured.
+    pub fn captured(&self) -> Option<&Attempt> {
+        self.attempts.last().filter(|last| last.state == AttemptState::Captured)
+    }
+
+    /// Whether it was confirmed and has not been cancelled since.
+    pub fn is_confirmed(&self) -> bool {
+        matches!(self.state, OrderState::Confirmed | OrderState::PartRefunded | OrderState::Refunded | OrderState::ChargedBack)
+    }
+
+    /// The tickets with their ids.
+    pub fn tickets(&self) -> impl Iterator<Item = (TicketId, &Ticket)> {
+        self.tickets.iter().enumerate().map(|(ordinal, ticket)| (TicketId::of_order(self.id, ordinal as u16), ticket))
+    }
+
+    /// The ordinals of the tickets that are not void, ascending.
+    pub(crate) fn valid_ordinals(&self) -> Vec<u16> {
+        self.tickets.iter().zip(0_u16..).filter(|(ticket, _)| !ticket.void).map(|(_, ordinal)| ordinal).collect()
+    }
+
+    /// The reply to the command that confirmed the order, and to its repeats.
+    pub fn confirmation(&self, currency: Currency) -> Confirmation {
+        Confirmation {
+            order: self.id,
+            hold: self.hold,
+            receipt: self.receipt,
+            tickets: self.tickets.len() as u32,
+            total: self.total,
+            currency,
+        }
+    }
+}
+
+/// Appends to a list of an order. `push` would make room for four items, and nearly all of these lists have one at most.
+pub(crate) fn push_exact<T>(list: &mut Vec<T>, item: T) {
+    list.reserve_exact(1);
+    list.push(item);
+}
+
+/// The order of a ticket, and the ticket's ordinal in it.
+pub fn order_of(ticket: TicketId) -> (OrderId, u16) {
+    (OrderId(ticket.0 & !0xffff), (ticket.0 & 0xffff) as u16)
+}
+
+/// A payment attempt with pending work.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct OpenAttempt {
+    pub event: EventId,
+    pub order: OrderId,
+    pub user: UserId,
+    /// The amount to authorize or capture, in minor units.
+    pub total: u64,
+    pub currency: Currency,
+    pub attempt: Attempt,
+    /// Whether it must be cancelled at the provider, because the attempt failed or the order was fully refunded.
+    pub must_cancel: bool,
+}
+
+#[cfg(test)]
+mod tests;

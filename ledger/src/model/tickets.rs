@@ -1,0 +1,449 @@
+//! Tickets: the data of scans and transfers, the terms of entry, and the record in the owner's group. The effects are in `seats/scan.rs`
+//! and `seats/transfer.rs`.
+
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::plan::{AreaIndex, LevelIndex, SeatIndex};
+use super::ticket_types::TypeNumber;
+use crate::ids::{EventId, OrderId, TicketId, UserId};
+use crate::money::Currency;
+use crate::time::{Millis, Timestamp};
+use minicbor::{CborLen, Decode, Encode};
+use strum::{EnumString, IntoStaticStr, VariantNames};
+
+/// The longest name of a gate, in characters.
+pub const GATE_CHARS_MAX: usize = 40;
+
+/// The most accounts that may scan at one gate.
+pub const GATE_USERS_MAX: usize = 100;
+
+/// The longest time between the start of an event and the opening or closing of its doors: 30 days.
+pub const DOORS_MAX: Millis = Millis::from_mins(30 * 24 * 60);
+
+/// By default, the doors stay open for at least this long after the start.
+pub const DOORS_AFTER: Millis = Millis::from_mins(12 * 60);
+
+/// How long a ticket stays offered: 7 days.
+pub const OFFER_TTL: Millis = Millis::from_mins(7 * 24 * 60);
+
+/// How often one ticket admits.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]
+#[cbor(flat)]
+pub enum Reentry {
+    /// Once.
+    #[default]
+    #[n(0)]
+    None,
+    /// Again after each exit scan.
+    #[n(1)]
+    OutThenIn,
+    /// This many times in total, with or without exit scans; at least 1.
+    #[n(2)]
+    Times(#[n(0)] u32),
+    /// Again after each exit scan, and on each new day without one.
+    #[n(3)]
+    Daily,
+}
+
+/// The terms of entry and of transfers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct EntryTerms {
+    #[n(0)]
+    pub reentry: Reentry,
+    /// How long before the event's start the doors open; at most [`DOORS_MAX`].
+    #[n(1)]
+    pub doors_before: Millis,
+    /// How long after the event's start the doors close; at most [`DOORS_MAX`]. `None` = when the event ends, but not before
+    /// [`DOORS_AFTER`].
+    #[n(2)]
+    pub doors_after: Option<Millis>,
+    /// Whether tickets may be transferred to other accounts.
+    #[n(3)]
+    pub transfer: bool,
+    /// The end of transfers: after this time no ticket can be offered or accepted; `None` = until the ticket is used.
+    #[n(4)]
+    pub transfer_until: Option<Timestamp>,
+}
+
+impl Default for EntryTerms {
+    /// One entry, from six hours before the start until the event is over. Tickets may be transferred.
+    fn default() -> Self {
+        Self { reentry: Reentry::None, doors_before: Millis::from_mins(6 * 60), doors_after: None, transfer: true, transfer_until: None }
+    }
+}
+
+impl EntryTerms {
+    /// The first problem with the terms; `None` = they are valid.
+    pub fn invalid_field(&self) -> Option<&'static str> {
+        match () {
+            () if self.reentry == Reentry::Times(0) => Some("a ticket must admit at least once"),
+            () if self.doors_before > DOORS_MAX || self.doors_after.is_some_and(|after| after > DOORS_MAX) => {
+                Some("doors must open and close within 30 days of the start")
+            }
+            () => None,
+        }
+    }
+
+    /// The opening and the closing time of the doors for an event with this start and duration.
+    pub fn doors(&self, starts_at: Timestamp, duration: Option<Millis>) -> (Timestamp, Timestamp) {
+        let before = self.doors_before.0.saturating_mul(1000);
+        let after = self.doors_after.unwrap_or(duration.map_or(DOORS_AFTER, |duration| duration.max(DOORS_AFTER)));
+        (Timestamp(starts_at.0.saturating_sub(before)), starts_at.plus(after))
+    }
+}
+
+/// The direction of a scan.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr, VariantNames, EnumString)]
+#[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
+pub enum Direction {
+    /// Entering.
+    #[n(0)]
+    In,
+    /// Leaving.
+    #[n(1)]
+    Out,
+}
+
+/// The content of a ticket's code.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct Claim {
+    #[n(0)]
+    pub event: EventId,
+    #[n(1)]
+    pub ticket: TicketId,
+    /// The ticket's epoch when the code was created.
+    #[n(2)]
+    pub epoch: u32,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct Scan {
+    /// The gate's name, 1 to [`GATE_CHARS_MAX`] characters.
+    #[n(0)]
+    pub gate: String,
+    /// A hash of the gate and a random number that the device chose for this scan. A retry has the same value.
+    #[n(1)]
+    pub nonce: u64,
+    #[n(2)]
+    pub direction: Direction,
+    /// The content of the code; `None` if its signature is not valid (offline scans only).
+    #[n(3)]
+    pub claim: Option<Claim>,
+    /// The opening and the closing time of the doors.
+    #[n(4)]
+    pub doors: (Timestamp, Timestamp),
+    /// The time of the scan by the device's clock, if the device was offline. Such a scan cannot be refused any more: it is always
+    /// recorded, and a reason to refuse it is kept as a conflict.
+    #[n(5)]
+    pub offline_at: Option<Timestamp>,
+    /// The account that scans, which must be registered at the gate; `None` = the coordinator or staff.
+    #[n(6)]
+    pub by: Option<UserId>,
+    /// Whether staff found the ticket in the door list instead of reading its code. The epoch of the claim is then ignored.
+    #[n(7)]
+    pub is_by_hand: bool,
+    /// When the day of the scan began at the venue, for [`Reentry::Daily`].
+    #[n(8)]
+    pub day_began: Timestamp,
+}
+
+/// Commands for tickets and gates.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+#[cbor(flat)]
+pub enum TicketAction {
+    #[n(0)]
+    Scan(#[n(0)] Scan),
+    /// Register a gate, or change the accounts that may scan there.
+    #[n(1)]
+    SetGate {
+        /// The gate's name, 1 to [`GATE_CHARS_MAX`] characters.
+        #[n(0)]
+        gate: String,
+        /// The accounts that may scan there, besides the coordinator; at most [`GATE_USERS_MAX`].
+        #[n(1)]
+        users: Vec<UserId>,
+        /// Whether the gate is closed, so that no account may scan there.
+        #[n(2)]
+        is_closed: bool,
+    },
+    /// Let one more account scan at a gate. Registers the gate, or opens it again.
+    #[n(7)]
+    AddScanner {
+        #[n(0)]
+        gate: String,
+        #[n(1)]
+        user: UserId,
+    },
+    /// Take back the last entry of a ticket, so that it admits again.
+    #[n(8)]
+    UndoScan {
+        #[n(0)]
+        ticket: TicketId,
+        /// Refuse unless the ticket was last scanned at this gate; `None` = any gate.
+        #[n(1)]
+        gate: Option<String>,
+        /// The account that asks, which must be registered at that gate; `None` = the coordinator or staff.
+        #[n(2)]
+        by: Option<UserId>,
+    },
+    /// Offer a ticket to the account with this e-mail address. The old code becomes invalid at once, and the offer is valid for
+    /// [`OFFER_TTL`].
+    #[n(2)]
+    Offer {
+        #[n(0)]
+        ticket: TicketId,
+        #[n(1)]
+        user: UserId,
+        /// The normalised e-mail address of the new owner, at most 254 bytes.
+        #[n(2)]
+        to: String,
+        /// See [`TicketOffer::is_silent`].
+        #[n(3)]
+        is_silent: bool,
+    },
+    /// Withdraw an offer.
+    #[n(3)]
+    Withdraw {
+        #[n(0)]
+        ticket: TicketId,
+        #[n(1)]
+        user: UserId,
+    },
+    /// Move a guest's ticket to the account with the guest's e-mail address.
+    #[n(4)]
+    HandOver {
+        #[n(0)]
+        ticket: TicketId,
+        #[n(1)]
+        user: UserId,
+        #[n(2)]
+        to: UserId,
+    },
+    /// Accept an offered ticket.
+    #[n(5)]
+    Claim {
+        #[n(0)]
+        ticket: TicketId,
+        #[n(1)]
+        user: UserId,
+        /// The account's e-mail address, as read by the node that received the request.
+        #[n(2)]
+        email: String,
+    },
+    /// Give an unused ticket a new code. The old one becomes invalid at once.
+    #[n(6)]
+    Reissue {
+        #[n(0)]
+        ticket: TicketId,
+        #[n(1)]
+        user: UserId,
+    },
+    /// Remove an offer to the address of an account that is being erased, even if the offer has expired.
+    #[n(60)]
+    Decline {
+        #[n(0)]
+        ticket: TicketId,
+        #[n(1)]
+        email: String,
+    },
+    /// Remove the reasons that the buyer of an order gave for refunds, because their account is being erased.
+    #[n(61)]
+    EraseReasons {
+        #[n(0)]
+        order: OrderId,
+    },
+}
+
+/// Why a scan is refused, in order of precedence: the ticket's validity is checked before its use.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen, IntoStaticStr, VariantNames)]
+#[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
+pub enum ScanReason {
+    /// The code was not issued by this cluster, or was altered.
+    #[n(0)]
+    BadCode,
+    /// The code is valid, but for another event.
+    #[n(1)]
+    WrongEvent,
+    /// No such ticket was issued.
+    #[n(2)]
+    UnknownTicket,
+    /// The ticket was refunded or cancelled.
+    #[n(3)]
+    Void,
+    /// The code is outdated because the ticket was transferred, or the ticket is offered to another person.
+    #[n(4)]
+    Transferred,
+    /// The doors are closed.
+    #[n(5)]
+    OutsideDoors,
+    /// The ticket has admitted as often as it may, or its holder is inside.
+    #[n(6)]
+    AlreadyUsed,
+    /// The holder has left, and the event does not allow re-entry.
+    #[n(7)]
+    NoReentry,
+    /// An exit scan, but the holder is not inside.
+    #[n(8)]
+    NotInside,
+    /// The scan was made offline by an account that had already been removed from the gate.
+    #[n(9)]
+    GateRemoved,
+}
+
+/// The last scan of a ticket.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct LastScan {
+    #[n(0)]
+    pub at: Timestamp,
+    #[n(1)]
+    pub gate: String,
+    /// See [`Scan::is_by_hand`].
+    #[n(2)]
+    pub is_by_hand: bool,
+}
+
+/// A recorded scan.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct Scanned {
+    /// The ticket, if its code was valid.
+    #[n(0)]
+    pub ticket: Option<TicketId>,
+    /// The ticket's owner, if the ticket exists.
+    #[n(1)]
+    pub user: Option<UserId>,
+    /// The number of entries so far.
+    #[n(2)]
+    pub entries: u32,
+    /// When the scan took place.
+    #[n(3)]
+    pub at: Timestamp,
+    /// The reason to refuse an offline scan; `None` for a scan that admits.
+    #[n(4)]
+    pub conflict: Option<ScanReason>,
+}
+
+/// The result of a command for a ticket.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+#[cbor(flat)]
+pub enum TicketOutcome {
+    /// The scan admitted, let out or (offline) was recorded.
+    #[n(0)]
+    Scanned(#[n(0)] Scanned),
+    /// The ticket was offered, withdrawn or accepted.
+    #[n(1)]
+    Moved {
+        #[n(0)]
+        ticket: TicketId,
+        #[n(1)]
+        epoch: u32,
+        #[n(2)]
+        user: UserId,
+        /// When the offer expires.
+        #[n(3)]
+        until: Option<Timestamp>,
+    },
+}
+
+/// An offer of a ticket to another account.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct TicketOffer {
+    #[n(0)]
+    pub to: String,
+    /// When the offer expires. The ticket then stays with its owner.
+    #[n(1)]
+    pub until: Timestamp,
+    /// Whether its recipient gets no e-mail about it, because they already got too many.
+    #[n(2)]
+    pub is_silent: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantNames, EnumString, Encode, Decode)]
+#[cbor(index_only)]
+#[strum(serialize_all = "snake_case", const_into_str)]
+pub enum TicketState {
+    /// Valid for entry.
+    #[n(0)]
+    Issued,
+    /// Offered to another person. Not valid for entry.
+    #[n(1)]
+    Offered,
+    /// The holder is inside.
+    #[n(2)]
+    CheckedIn,
+    /// The holder has left.
+    #[n(3)]
+    CheckedOut,
+    /// Refunded or cancelled. Final.
+    #[n(4)]
+    Void,
+    /// It belongs to another account now.
+    #[n(5)]
+    Transferred,
+    /// Its event is archived. Only lists show this state: the ticket itself still says whether it was used.
+    #[n(6)]
+    Past,
+}
+
+/// A ticket as stored in its owner's group, with everything that is needed to display it.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct TicketRecord {
+    #[n(0)]
+    pub id: TicketId,
+    /// Incremented by each change of owner or validity. A record with a lower epoch is outdated.
+    #[n(1)]
+    pub epoch: u32,
+    /// The account that this record belongs to: the owner, or with `moved` a former owner.
+    #[n(2)]
+    pub user: UserId,
+    #[n(3)]
+    pub event: EventId,
+    #[n(4)]
+    pub order: OrderId,
+    /// The seat; `None` for a place in an area.
+    #[n(5)]
+    pub seat: Option<SeatIndex>,
+    /// The area, for a place without a seat.
+    #[n(6)]
+    pub area: Option<AreaIndex>,
+    /// The section or area, for display. Row and seat are empty for an area.
+    #[n(7)]
+    pub section: String,
+    #[n(8)]
+    pub row: String,
+    #[n(9)]
+    pub seat_name: String,
+    #[n(10)]
+    pub level: LevelIndex,
+    /// The amount paid, in minor units.
+    #[n(11)]
+    pub price: u64,
+    #[n(12)]
+    pub currency: Currency,
+    #[n(13)]
+    pub void: bool,
+    #[n(14)]
+    pub issued_at: Timestamp,
+    /// Whether it belongs to another account now.
+    #[n(15)]
+    pub moved: bool,
+    #[n(16)]
+    pub offer: Option<TicketOffer>,
+    /// `None` = the full price.
+    #[n(17)]
+    pub ticket_type: Option<TypeNumber>,
+}
+
+impl TicketRecord {
+    /// The state at `now`, as far as the record shows it. Only the event's group knows about scans.
+    pub fn state(&self, now: Timestamp) -> TicketState {
+        match () {
+            () if self.moved => TicketState::Transferred,
+            () if self.void => TicketState::Void,
+            () if self.offer.as_ref().is_some_and(|offer| offer.until > now) => TicketState::Offered,
+            () => TicketState::Issued,
+        }
+    }
+}

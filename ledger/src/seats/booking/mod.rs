@@ -1,0 +1,20 @@
+//! Which seats a buyer gets, and at which price: holds and their limits, prices, promo codes, and the waiting list.
+
+pub mod address_limits;
+mod allocation;
+mod best_available;
+mod corrections;
+pub mod free_seats;
+pub mod hold;
+pub mod lifecycle;
+pub mod persons;
+pub mod prices;
+mod promo_codes;
+pub mod promos;
+mod reprice;
+mod rules;
+mod sale;
+pub mod sale_round;
+pub mod seating_index;
+pub mod typed_prices;
+pub mod waitlist;

@@ -1,0 +1,158 @@
+//! Promo codes: creating and changing them, checking them for a hold, and counting their uses.
+
+use alloc::format;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use super::lifecycle::not_found;
+use super::promos::{Promo, Stage, Tally, hash_promo};
+use crate::command::HoldBounds;
+use crate::ids::{OrderId, UserId};
+use crate::model::promos::{AllocationIndex, Applied, CODES_MAX, PromoAction, PromoReason, PromoTerms};
+use crate::outcome::{Rejection, SeatOutcome};
+use crate::seats::payments::pay::wrong;
+use crate::seats::records::{Hold, Items};
+use crate::seats::transaction::Transaction;
+
+/// A code that can be used: its number, and the allocation that it opens.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Usable {
+    number: usize,
+    pub(crate) allocation: Option<AllocationIndex>,
+}
+
+pub(crate) fn refused(reason: PromoReason) -> Rejection {
+    Rejection::PromoRefused { reason }
+}
+
+impl Transaction<'_> {
+    /// Runs a command about promo codes and allocations.
+    pub(crate) fn promo_action(&mut self, action: &PromoAction) -> Result<SeatOutcome, Rejection> {
+        match action {
+            PromoAction::Create { code, terms, .. } => self.create_promo(code, terms),
+            PromoAction::Change { code, active, terms } => self.change_promo(code, *active, terms.as_ref()),
+            PromoAction::Allocate { name, put_back: false, seats, areas } => self.set_aside(name, seats, areas),
+            PromoAction::Allocate { name, put_back: true, seats, areas } => self.put_back(name, seats, areas),
+        }
+    }
+
+    fn create_promo(&mut self, code: &str, terms: &PromoTerms) -> Result<SeatOutcome, Rejection> {
+        let book = &mut self.sale.promos;
+        if book.number(code).is_some() {
+            return Err(wrong("the event already has this code"));
+        }
+        if book.codes.len() >= CODES_MAX {
+            return Err(wrong("the event has the maximum number of codes"));
+        }
+        let named = terms.allocation.as_deref();
+        let allocation = named.map(|name| book.allocation(name).ok_or_else(|| not_found("allocation"))).transpose()?;
+        let promo = Promo { code: code.into(), terms: terms.clone(), active: true, created_at: self.now.at, allocation };
+        self.digest.add(hash_promo(self.sale.id, &promo));
+        Arc::make_mut(&mut book.codes).push(promo);
+        book.tallies.push(Tally::default());
+        Ok(SeatOutcome::Done)
+    }
+
+    fn change_promo(&mut self, code: &str, active: Option<bool>, terms: Option<&PromoTerms>) -> Result<SeatOutcome, Rejection> {
+        let event = self.sale.id;
+        let number = self.sale.promos.number(code).ok_or_else(|| not_found("code"))?;
+        terms.map_or(Ok(()), |terms| self.check_new_terms(number, terms))?;
+        let codes: &mut Vec<Promo> = Arc::make_mut(&mut self.sale.promos.codes);
+        if let Some(promo) = codes.get_mut(number) {
+            self.digest.remove(hash_promo(event, promo));
+            promo.active = active.unwrap_or(promo.active);
+            promo.terms = terms.unwrap_or(&promo.terms).clone();
+            self.digest.add(hash_promo(event, promo));
+        }
+        Ok(SeatOutcome::Done)
+    }
+
+    fn check_new_terms(&self, number: usize, new: &PromoTerms) -> Result<(), Rejection> {
+        let book = &self.sale.promos;
+        let (promo, tally) = book.codes.get(number).zip(book.tallies.get(number)).ok_or_else(|| not_found("code"))?;
+        if (promo.terms.discount, &promo.terms.allocation) != (new.discount, &new.allocation) {
+            return Err(wrong("the discount and the allocation of a code cannot change: create another code"));
+        }
+        let by_user = book.users.sorted().into_iter().filter(|((code, _), _)| usize::from(*code) == number).map(|(_, uses)| *uses);
+        let limits = [
+            ("uses_max", new.uses_max.map(u64::from), u64::from(tally.uses())),
+            ("tickets_max", new.tickets_max.map(u64::from), u64::from(tally.tickets)),
+            ("per_user_max", new.per_user_max.map(u64::from), u64::from(by_user.max().unwrap_or(0))),
+            ("budget", new.budget, tally.discount()),
+        ];
+        match limits.into_iter().find(|(_, most, used)| most.is_some_and(|most| most < *used)) {
+            Some((name, _, used)) => Err(wrong(&format!("{name} cannot be lower than what is used already: {used}"))),
+            None => Ok(()),
+        }
+    }
+
+    /// Finds a code with which this user can make a hold. Refuses unknown, expired and used-up codes.
+    pub(crate) fn find_usable_promo(&self, code: &str, user: UserId) -> Result<Usable, Rejection> {
+        let book = &self.sale.promos;
+        let unknown = || refused(PromoReason::Unknown);
+        let number = book.number(code).ok_or_else(unknown)?;
+        let promo = book.codes.get(number).ok_or_else(unknown)?;
+        let terms = &promo.terms;
+        if !promo.active || terms.from.is_some_and(|from| self.now.clock < from) {
+            return Err(unknown());
+        }
+        if terms.until.is_some_and(|until| until <= self.now.clock) {
+            return Err(refused(PromoReason::Expired));
+        }
+        let uses = book.tallies.get(number).map_or(0, Tally::uses);
+        let own = book.users.get(&(number as u16, user)).copied().unwrap_or(0);
+        if terms.uses_max.is_some_and(|most| uses >= most) || terms.per_user_max.is_some_and(|most| own >= most) {
+            return Err(refused(PromoReason::UsedUp));
+        }
+        Ok(Usable { number, allocation: promo.allocation })
+    }
+
+    /// The effect of a code on a hold with these lines. Refuses the code if its budget or its limit of tickets is too small for them.
+    pub(crate) fn promo_effect(&self, usable: Usable, items: &Items, bounds: &HoldBounds) -> Result<Arc<Applied>, Rejection> {
+        let (book, price, tickets) = (&self.sale.promos, items.total(), items.count());
+        let promo = book.codes.get(usable.number).ok_or_else(|| refused(PromoReason::Unknown))?;
+        let discount = match promo.terms.discount.of(price) {
+            0 => 0,
+            discount => price.saturating_sub(bounds.rounded(price.saturating_sub(discount))),
+        };
+        let used = book.tallies.get(usable.number).copied().unwrap_or_default();
+        if promo.terms.budget.is_some_and(|budget| used.discount().saturating_add(discount) > budget)
+            || promo.terms.tickets_max.is_some_and(|most| used.tickets.saturating_add(tickets) > most)
+        {
+            return Err(refused(PromoReason::UsedUp));
+        }
+        Ok(Arc::new(Applied { code: promo.code.clone(), discount, allocation: usable.allocation, tickets }))
+    }
+
+    /// Counts the use of a code by a hold when the hold begins, and removes it when the hold ends.
+    pub(crate) fn count_hold(&mut self, user: UserId, promo: Option<&Arc<Applied>>, begins: bool) {
+        if let Some(applied) = promo {
+            self.sale.promos.count(user, applied, Stage::Held, begins);
+        }
+    }
+
+    /// Refuses to sell another account's hold to a buyer who has used its code as often as one account may.
+    pub(crate) fn check_code_for(&self, hold: &Hold, buyer: UserId) -> Result<(), Rejection> {
+        let book = &self.sale.promos;
+        let Some(number) = hold.promo.as_ref().and_then(|applied| book.number(&applied.code)) else { return Ok(()) };
+        let own = book.users.get(&(number as u16, buyer)).copied().unwrap_or(0);
+        let is_used_up = book.codes.get(number).and_then(|promo| promo.terms.per_user_max).is_some_and(|most| own >= most);
+        if is_used_up && buyer != hold.user { Err(refused(PromoReason::UsedUp)) } else { Ok(()) }
+    }
+
+    /// Counts the use of a code by an order instead of by its hold.
+    pub(crate) fn count_sale(&mut self, hold: &Hold, buyer: UserId) {
+        if let Some(applied) = &hold.promo {
+            self.sale.promos.count(hold.user, applied, Stage::Held, false);
+            self.sale.promos.count(buyer, applied, Stage::Used, true);
+        }
+    }
+
+    /// Removes the use of a code by an order whose money could not be captured.
+    pub(crate) fn uncount_sale(&mut self, order: OrderId) {
+        let Some(order) = self.sale.orders.get(&order) else { return };
+        if let Some(applied) = &order.promo {
+            self.sale.promos.count(order.user, applied, Stage::Used, false);
+        }
+    }
+}

@@ -1,0 +1,92 @@
+//! Choosing the ticket types of a hold. A type's price follows from the price at which the seat was held, and is fixed from then on.
+
+use alloc::format;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use crate::command::{HoldBounds, SaleTerms};
+use crate::ids::{HoldId, UserId};
+use crate::model::orders::Actor;
+use crate::model::ticket_types::{TicketQuote, TicketType, TypeNumber};
+use crate::money::Money;
+use crate::outcome::{Rejection, SeatOutcome};
+use crate::seats::payments::pay::wrong;
+use crate::seats::records::{Extras, Hold};
+use crate::seats::transaction::Transaction;
+
+impl Transaction<'_> {
+    /// Gives each ticket of a hold a type. The box office is not bound by the conditions of the types.
+    pub(crate) fn set_types(
+        &mut self,
+        id: HoldId,
+        user: UserId,
+        types: &[Option<TypeNumber>],
+        bounds: &HoldBounds,
+    ) -> Result<SeatOutcome, Rejection> {
+        let hold = self.active_hold(id, Actor::User(user))?;
+        if hold.order.is_some() {
+            return Err(wrong("a payment has been started, so the total is fixed: release the hold and choose again"));
+        }
+        let terms = &*self.sale.terms;
+        let quotes = quote(hold, terms, types, bounds.total_step)?;
+        if hold.discount() > 0 && quotes.iter().any(|quote| quote.price < quote.full_price) {
+            return Err(wrong("reduced tickets cannot be combined with a discount code"));
+        }
+        if !hold.is_in_person() {
+            check_conditions(terms, &quotes)?;
+            let total = quotes.iter().fold(0_u64, |sum, quote| sum.saturating_add(quote.price)).saturating_sub(hold.discount());
+            if !bounds.allow(total) {
+                let total = Money { amount: total, currency: terms.currency };
+                return Err(wrong(&format!("a total of {total} cannot be paid: choose other types, or more seats")));
+            }
+        }
+        let extras = Extras { quotes, ..hold.extras.as_deref().cloned().unwrap_or_default() };
+        self.change_hold(id, |hold| hold.extras = Some(Arc::new(extras)));
+        self.hold_outcome(id)
+    }
+}
+
+/// The tickets of a hold with these types. A ticket that keeps its type keeps its price, even if the type was changed since.
+fn quote(hold: &Hold, terms: &SaleTerms, types: &[Option<TypeNumber>], step: u64) -> Result<Vec<TicketQuote>, Rejection> {
+    if types.len() != hold.items.count() as usize {
+        return Err(wrong(&format!("the hold has {} tickets: give one type for each", hold.items.count())));
+    }
+    let priced = |(known, &ticket_type): (TicketQuote, &Option<TypeNumber>)| {
+        let price = match ticket_type {
+            _ if ticket_type == known.ticket_type => known.price,
+            None => known.full_price,
+            Some(number) => {
+                let chosen = terms.ticket_type(number).filter(|chosen| chosen.is_active);
+                chosen.ok_or_else(|| wrong("this ticket type is not on sale"))?.price.of(known.full_price, step)
+            }
+        };
+        Ok(TicketQuote { price, ticket_type, ..known })
+    };
+    hold.quotes().zip(types).map(priced).collect()
+}
+
+fn check_conditions(terms: &SaleTerms, quotes: &[TicketQuote]) -> Result<(), Rejection> {
+    for (number, chosen) in quotes.iter().filter_map(|quote| Some((quote.ticket_type, terms.ticket_type(quote.ticket_type?)?))) {
+        let count = quotes.iter().filter(|other| other.ticket_type == number).count();
+        if let Some(most) = chosen.per_order_max.filter(|most| count > *most as usize) {
+            return Err(wrong(&format!("an order can have at most {most} of the type \"{}\"", chosen.name)));
+        }
+    }
+    let tickets = quotes.iter().map(|quote| (quote.ticket_type, quote.price > 0 || quote.full_price == 0));
+    let Some(alone) = unaccompanied(terms, tickets) else { return Ok(()) };
+    Err(wrong(&format!("the type \"{}\" is only sold together with a regular ticket", alone.name)))
+}
+
+/// A type that needs company, if these tickets have none for it. A ticket is its type and whether it is paid for. One that is free by its
+/// type is no company.
+pub(crate) fn unaccompanied(terms: &SaleTerms, tickets: impl Iterator<Item = (Option<TypeNumber>, bool)>) -> Option<&TicketType> {
+    let mut alone = None;
+    for (number, is_paid) in tickets {
+        match number.and_then(|number| terms.ticket_type(number)) {
+            Some(chosen) if chosen.is_accompanied => alone = alone.or(Some(chosen)),
+            Some(_) if !is_paid => (),
+            _ => return None,
+        }
+    }
+    alone
+}

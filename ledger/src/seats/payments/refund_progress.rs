@@ -1,0 +1,71 @@
+//! What staff must know about an event's money: the progress of its refunds, and the orders that need their attention.
+
+use alloc::vec::Vec;
+
+use crate::ids::OrderId;
+use crate::model::orders::Order;
+use crate::seats::event::EventSale;
+use crate::states::{OrderState, RefundState};
+
+/// Numbers of orders by the state of their refunds.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct RefundProgress {
+    /// All orders that were sold.
+    pub orders: u64,
+    /// Orders with nothing left to do.
+    pub done: u64,
+    /// Orders with valid tickets, or with a refund that the provider has not decided.
+    pub pending: u64,
+    /// Orders with a failed refund that is still owed. Staff must act.
+    pub failed: u64,
+}
+
+/// Orders with a failed refund or a dispute, ascending.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Incidents {
+    /// A refund failed, and is still owed.
+    pub refund_failed: Vec<OrderId>,
+    /// A dispute is not decided.
+    pub disputed: Vec<OrderId>,
+    pub charged_back: Vec<OrderId>,
+}
+
+impl EventSale {
+    /// All orders, ascending by id.
+    pub fn orders(&self) -> impl Iterator<Item = &Order> {
+        self.orders.sorted().into_iter().map(|(_, order)| order)
+    }
+
+    /// The first `max` orders for which `fits` returns `true`, ascending by `key`, which must differ between orders. It reads all orders,
+    /// but sorts only those that it returns.
+    pub fn first_orders<K: Ord>(&self, max: usize, key: impl Fn(&Order) -> K, fits: impl Fn(&Order) -> bool) -> Vec<&Order> {
+        self.orders.first_where(max, key, fits)
+    }
+
+    /// Counts the orders by the state of their refunds. Reads all orders.
+    pub fn refund_progress(&self) -> RefundProgress {
+        let mut progress = RefundProgress::default();
+        for order in self.orders().filter(|order| order.is_confirmed()) {
+            progress.orders += 1;
+            if order.has_valid_ticket() || order.refunds.iter().any(|refund| refund.state == RefundState::Requested) {
+                progress.pending += 1;
+            } else if order.owed() > 0 {
+                progress.failed += 1;
+            } else {
+                progress.done += 1;
+            }
+        }
+        progress
+    }
+
+    /// Finds the orders with a failed refund or a dispute. Reads all orders.
+    pub fn incidents(&self) -> Incidents {
+        let mut found = Incidents::default();
+        for order in self.orders() {
+            found.refund_failed.extend((order.owed() > 0).then_some(order.id));
+            found.disputed.extend(order.has_undecided_dispute().then_some(order.id));
+            found.charged_back.extend((order.state == OrderState::ChargedBack).then_some(order.id));
+        }
+        found
+    }
+}

@@ -1,0 +1,228 @@
+//! Scanning tickets at the gates. Each scan is one command, so if two gates scan a ticket at the same time, only one admits it.
+//!
+//! A scan from an offline gate has already happened, so it is always recorded. If it should have been refused, it becomes a conflict and
+//! does not count as an entry.
+
+use alloc::vec::Vec;
+
+use super::{CONFLICTS_MAX, Conflict, Entry, GATES_MAX, Gate, OTHER_GATES, SCANS_MAX, hash_conflict, hash_entry, hash_gate, hash_scan};
+use crate::ids::{TicketId, UserId};
+use crate::model::change::TicketChange;
+use crate::model::tickets::{Claim, Direction, GATE_USERS_MAX, LastScan, Reentry, Scan, ScanReason, Scanned, TicketOutcome};
+use crate::outcome::{Rejection, SeatOutcome};
+use crate::seats::booking::lifecycle::not_found;
+use crate::seats::payments::pay::{Decision, wrong};
+use crate::seats::transaction::Transaction;
+use crate::time::Timestamp;
+
+impl Transaction<'_> {
+    /// Scans a ticket. A scan that was recorded before, perhaps while its gate was offline, is not counted again.
+    pub(crate) fn scan(&mut self, scan: &Scan) -> Decision {
+        let gate = self.gate_of(scan)?;
+        let at = scan.offline_at.unwrap_or(self.now.at);
+        let known = scan.claim.map(|claim| claim.ticket).filter(|&ticket| self.sale.issued(ticket).is_some());
+        let user = known.and_then(|ticket| Some(self.sale.holder_of(self.sale.issued(ticket)?.0, ticket)));
+        let entry = known.and_then(|ticket| self.sale.book.entries.get(&ticket).copied());
+        let entry = entry.unwrap_or(Entry { inside: false, entries: 0, at, gate, is_by_hand: false });
+        if let Some(&conflict) = self.sale.book.scans.get(&scan.key()) {
+            return match conflict {
+                Some(reason) if scan.offline_at.is_none() => Err(Rejection::TicketRefused { reason, used: None }),
+                _ => Ok((scanned(scan.claim.map(|claim| claim.ticket), user, entry, conflict), true)),
+            };
+        }
+        match self.check_scan(scan, gate, at) {
+            Ok((ticket, entry)) => {
+                self.set_entry(ticket, entry);
+                self.record_scan(scan, None);
+                if let Some(user) = user {
+                    let what = if entry.inside { TicketChange::CheckedIn } else { TicketChange::CheckedOut };
+                    self.emit_ticket(ticket, user, what);
+                }
+                self.change_gate(gate, |gate| match scan.direction {
+                    Direction::In => gate.ins = gate.ins.saturating_add(1),
+                    Direction::Out => gate.outs = gate.outs.saturating_add(1),
+                });
+                Ok((scanned(Some(ticket), user, entry, None), false))
+            }
+            Err(reason) if scan.offline_at.is_some() => {
+                self.add_conflict(scan, gate, at, reason);
+                self.record_scan(scan, Some(reason));
+                Ok((scanned(scan.claim.map(|claim| claim.ticket), user, Entry { at, ..entry }, Some(reason)), false))
+            }
+            Err(reason) => {
+                self.change_gate(gate, |gate| gate.refused = gate.refused.saturating_add(1));
+                let used = matches!(reason, ScanReason::AlreadyUsed | ScanReason::NoReentry | ScanReason::NotInside);
+                let used = known.filter(|_| used).and_then(|ticket| self.last_scan(ticket));
+                Err(Rejection::TicketRefused { reason, used })
+            }
+        }
+    }
+
+    /// The result of a scan, or the first reason to refuse it. Validity is checked first, then the doors, then earlier entries.
+    fn check_scan(&self, scan: &Scan, gate: u16, at: Timestamp) -> Result<(TicketId, Entry), ScanReason> {
+        if scan.offline_at.is_some() && self.sale.book.gates.get(usize::from(gate)).is_some_and(|gate| gate.was_closed_for(scan.by, at)) {
+            return Err(ScanReason::GateRemoved);
+        }
+        let Claim { event, ticket, epoch } = scan.claim.ok_or(ScanReason::BadCode)?;
+        if event != self.sale.id {
+            return Err(ScanReason::WrongEvent);
+        }
+        let (_, _, issued) = self.sale.issued(ticket).ok_or(ScanReason::UnknownTicket)?;
+        if issued.void {
+            return Err(ScanReason::Void);
+        }
+        let epoch = if scan.is_by_hand { issued.epoch } else { epoch };
+        if epoch > issued.epoch {
+            return Err(ScanReason::UnknownTicket);
+        }
+        if epoch < issued.epoch || self.sale.live_offer(ticket, self.now.at).is_some() {
+            return Err(ScanReason::Transferred);
+        }
+        let (open, close) = scan.doors;
+        let moment = scan.offline_at.unwrap_or(self.now.clock);
+        if scan.direction == Direction::In && (moment < open || moment >= close) {
+            return Err(ScanReason::OutsideDoors);
+        }
+        let entries = entries_after(self.sale.book.entries.get(&ticket), scan, self.sale.terms.entry.reentry)?;
+        let inside = scan.direction == Direction::In;
+        Ok((ticket, Entry { inside, entries, at, gate, is_by_hand: scan.is_by_hand }))
+    }
+
+    /// Takes back the last entry of a ticket, whether or not its holder has left since. The scan itself stays recorded, so a late copy of
+    /// it does not count again.
+    pub(crate) fn undo_scan(&mut self, ticket: TicketId, gate: Option<&str>, by: Option<UserId>) -> Result<SeatOutcome, Rejection> {
+        let book = &self.sale.book;
+        let named = gate.and_then(|name| book.gate(name));
+        if by.is_some() && !named.is_some_and(|number| book.gates[usize::from(number)].allows_scanner(by)) {
+            return Err(not_found("gate"));
+        }
+        let user = self.sale.holder_of(self.sale.issued(ticket).ok_or_else(|| not_found("ticket"))?.0, ticket);
+        let entry = *book.entries.get(&ticket).ok_or_else(|| wrong("the ticket has not been used"))?;
+        if gate.is_some() && named != Some(entry.gate) {
+            return Err(wrong("the ticket was last scanned at another gate: undo the scan there, or in the console"));
+        }
+        if entry.entries > 1 {
+            self.set_entry(ticket, Entry { inside: false, entries: entry.entries - 1, ..entry });
+        } else {
+            self.sale.book.entries.remove(&ticket);
+            self.digest.remove(hash_entry(ticket, &entry));
+        }
+        self.change_gate(entry.gate, |gate| gate.undone = gate.undone.saturating_add(1));
+        self.emit_ticket(ticket, user, TicketChange::ScanUndone);
+        Ok(SeatOutcome::Done)
+    }
+
+    fn last_scan(&self, ticket: TicketId) -> Option<LastScan> {
+        self.sale.last_scan(ticket)
+    }
+
+    /// The number of a scan's gate, if the account may scan there. The coordinator can scan at gates that are not registered.
+    fn gate_of(&mut self, scan: &Scan) -> Result<u16, Rejection> {
+        match self.sale.book.gate(&scan.gate) {
+            Some(number) if self.sale.book.gates[usize::from(number)].allows_scanner(scan.by) => Ok(number),
+            Some(number) if scan.offline_at.is_some() && self.sale.book.gates[usize::from(number)].accepts_offline_scans(scan.by) => {
+                Ok(number)
+            }
+            None if scan.by.is_none() => Ok(self.add_gate(&scan.gate)),
+            _ => Err(not_found("gate")),
+        }
+    }
+
+    /// Adds a gate and returns its number. All gates beyond the limit share the last number.
+    fn add_gate(&mut self, name: &str) -> u16 {
+        let number = self.sale.book.gates.len();
+        if number + 1 >= GATES_MAX && name != OTHER_GATES {
+            return self.sale.book.gate(OTHER_GATES).unwrap_or_else(|| self.add_gate(OTHER_GATES));
+        }
+        let gate = Gate::new(name);
+        self.digest.add(hash_gate(self.sale.id, number as u16, &gate));
+        self.sale.book.gates.push(gate);
+        number as u16
+    }
+
+    /// Registers a gate, changes who may scan there, or closes it.
+    pub(crate) fn set_gate(&mut self, name: &str, users: &[UserId], is_closed: bool) -> Result<SeatOutcome, Rejection> {
+        let number = match self.sale.book.gate(name) {
+            Some(number) => number,
+            None if is_closed => return Err(not_found("gate")),
+            None if self.sale.book.gates.len() + 1 >= GATES_MAX => {
+                return Err(Rejection::WrongState { detail: alloc::format!("an event has at most {GATES_MAX} gates") });
+            }
+            None => self.add_gate(name),
+        };
+        let now = self.now.at;
+        self.change_gate(number, |gate| {
+            let before = core::mem::replace(&mut gate.users, users.to_vec());
+            let earlier = core::mem::take(&mut gate.former).into_iter().filter(|(user, _)| !before.contains(user));
+            let former = before.iter().map(|user| (*user, now)).chain(earlier).filter(|(user, _)| !users.contains(user));
+            gate.former = former.take(GATE_USERS_MAX).collect();
+            gate.is_closed = is_closed;
+        });
+        Ok(SeatOutcome::Done)
+    }
+
+    /// Adds an account to a gate. If the gate was closed, its earlier accounts do not get their access back.
+    pub(crate) fn add_scanner(&mut self, name: &str, user: UserId) -> Result<SeatOutcome, Rejection> {
+        let known = self.sale.book.gate(name).map(|number| &self.sale.book.gates[usize::from(number)]);
+        let others = known.iter().filter(|gate| !gate.is_closed).flat_map(|gate| &gate.users).copied().filter(|other| *other != user);
+        let users: Vec<UserId> = others.chain([user]).collect();
+        if users.len() > GATE_USERS_MAX {
+            return Err(wrong(&alloc::format!("a gate has at most {GATE_USERS_MAX} scanners: close it to remove them")));
+        }
+        self.set_gate(name, &users, false)
+    }
+
+    fn change_gate(&mut self, number: u16, change: impl FnOnce(&mut Gate)) {
+        let event = self.sale.id;
+        let Some(gate) = self.sale.book.gates.get_mut(usize::from(number)) else { return };
+        self.digest.remove(hash_gate(event, number, gate));
+        change(gate);
+        self.digest.add(hash_gate(event, number, gate));
+    }
+
+    fn set_entry(&mut self, ticket: TicketId, entry: Entry) {
+        if let Some(old) = self.sale.book.entries.insert(ticket, entry) {
+            self.digest.remove(hash_entry(ticket, &old));
+        }
+        self.digest.add(hash_entry(ticket, &entry));
+    }
+
+    /// Remembers a scan, so that it is not counted again after its request was forgotten.
+    fn record_scan(&mut self, scan: &Scan, conflict: Option<ScanReason>) {
+        if self.sale.book.scans.len() < SCANS_MAX {
+            self.sale.book.scans.insert(scan.key(), conflict);
+            self.digest.add(hash_scan(self.sale.id, scan.key(), conflict));
+        }
+    }
+
+    /// Adds a conflict to the list. If the list is full, only the gate's counter is raised.
+    fn add_conflict(&mut self, scan: &Scan, gate: u16, at: Timestamp, reason: ScanReason) {
+        let number = self.sale.book.conflicts.len();
+        if number >= CONFLICTS_MAX {
+            return self.change_gate(gate, |gate| gate.refused = gate.refused.saturating_add(1));
+        }
+        let (ticket, epoch) = scan.claim.map_or((None, 0), |claim| (Some(claim.ticket), claim.epoch));
+        let conflict = Conflict { ticket, epoch, direction: scan.direction, reason, gate, at, recorded_at: self.now.at };
+        self.digest.add(hash_conflict(self.sale.id, number as u32, &conflict));
+        self.sale.book.conflicts.insert(number as u32, conflict);
+    }
+}
+
+/// The number of a ticket's entries after this scan, or the reason to refuse the scan.
+fn entries_after(entry: Option<&Entry>, scan: &Scan, reentry: Reentry) -> Result<u32, ScanReason> {
+    let (inside, entries) = entry.map_or((false, 0), |entry| (entry.inside, entry.entries));
+    match (scan.direction, reentry) {
+        (Direction::Out, _) if inside => Ok(entries),
+        (Direction::Out, _) => Err(ScanReason::NotInside),
+        (Direction::In, Reentry::Times(most)) if entries < most => Ok(entries + 1),
+        (Direction::In, Reentry::Times(_)) => Err(ScanReason::AlreadyUsed),
+        (Direction::In, Reentry::Daily) if entry.is_some_and(|last| last.at < scan.day_began) => Ok(entries.saturating_add(1)),
+        (Direction::In, _) if inside => Err(ScanReason::AlreadyUsed),
+        (Direction::In, Reentry::None) if entries > 0 => Err(ScanReason::NoReentry),
+        (Direction::In, _) => Ok(entries.saturating_add(1)),
+    }
+}
+
+fn scanned(ticket: Option<TicketId>, user: Option<UserId>, entry: Entry, conflict: Option<ScanReason>) -> SeatOutcome {
+    SeatOutcome::Ticket(TicketOutcome::Scanned(Scanned { ticket, user, entries: entry.entries, at: entry.at, conflict }))
+}

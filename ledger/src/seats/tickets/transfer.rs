@@ -1,0 +1,213 @@
+//! Ticket transfers: a ticket is offered to an e-mail address, and the account with that address accepts it.
+//!
+//! Each step raises the ticket's epoch, which makes older codes invalid at once. No one can enter with a ticket while it is offered. When
+//! the offer expires or is withdrawn, the owner can use the ticket again, with a new code. Transferred tickets still count towards the
+//! buyer's limit, so that transfers do not get around it.
+
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use alloc::format;
+
+use super::{Holder, hash_holder};
+use crate::command::Delivery;
+use crate::ids::{OrderId, TicketId, UserId};
+use crate::model::change::TicketChange;
+use crate::model::orders::Actor;
+use crate::model::orders::{Order, order_of};
+use crate::model::tickets::{OFFER_TTL, TicketAction, TicketOffer, TicketOutcome, TicketRecord};
+use crate::outcome::{Rejection, SeatOutcome};
+use crate::seats::booking::lifecycle::not_found;
+use crate::seats::booking::typed_prices::unaccompanied;
+use crate::seats::payments::pay::{Decision, wrong};
+use crate::seats::transaction::Transaction;
+use crate::states::SaleState;
+
+impl Transaction<'_> {
+    /// Runs a command about a ticket or a gate.
+    pub(crate) fn ticket_action(&mut self, action: &TicketAction) -> Decision {
+        let moved = match action {
+            TicketAction::Scan(scan) => return self.scan(scan),
+            TicketAction::SetGate { gate, users, is_closed } => self.set_gate(gate, users, *is_closed),
+            TicketAction::AddScanner { gate, user } => self.add_scanner(gate, *user),
+            TicketAction::UndoScan { ticket, gate, by } => self.undo_scan(*ticket, gate.as_deref(), *by),
+            TicketAction::Offer { ticket, user, to, is_silent } => self.offer(*ticket, *user, to, *is_silent),
+            TicketAction::Withdraw { ticket, user } => self.withdraw(*ticket, *user),
+            TicketAction::Reissue { ticket, user } => self.reissue(*ticket, *user),
+            TicketAction::Claim { ticket, user, email } => self.claim(*ticket, *user, email),
+            TicketAction::HandOver { ticket, user, to } => self.hand_over(*ticket, *user, *to),
+            TicketAction::Decline { ticket, email } => self.decline(*ticket, email),
+            TicketAction::EraseReasons { order } => Ok(self.erase_reasons(*order)),
+        };
+        moved.map(|outcome| (outcome, false))
+    }
+
+    fn offer(&mut self, ticket: TicketId, user: UserId, to: &str, is_silent: bool) -> Result<SeatOutcome, Rejection> {
+        self.check_owner(ticket, user)?;
+        self.check_transferable(ticket)?;
+        if self.sale.live_offer(ticket, self.now.at).is_some() {
+            return Err(wrong("the ticket is already offered: withdraw that offer first"));
+        }
+        let until = self.now.at.plus(OFFER_TTL);
+        self.move_ticket(ticket, user, Some(TicketOffer { to: to.into(), until, is_silent }))
+    }
+
+    fn withdraw(&mut self, ticket: TicketId, user: UserId) -> Result<SeatOutcome, Rejection> {
+        self.check_owner(ticket, user)?;
+        if self.sale.live_offer(ticket, self.now.at).is_none() {
+            return Err(wrong("the ticket is not offered to anyone"));
+        }
+        self.move_ticket(ticket, user, None)
+    }
+
+    /// The owner stays the same, so the event's transfer policy does not apply.
+    fn reissue(&mut self, ticket: TicketId, user: UserId) -> Result<SeatOutcome, Rejection> {
+        self.check_owner(ticket, user)?;
+        if self.sale.live_offer(ticket, self.now.at).is_some() {
+            return Err(wrong("the ticket is offered to someone: withdraw the offer to get a new code"));
+        }
+        if self.sale.book.entries.contains(&ticket) {
+            return Err(wrong("the ticket was used"));
+        }
+        self.move_ticket(ticket, user, None)
+    }
+
+    fn claim(&mut self, ticket: TicketId, user: UserId, email: &str) -> Result<SeatOutcome, Rejection> {
+        let offered = self.sale.live_offer(ticket, self.now.at).is_some_and(|offer| offer.to == email);
+        if !offered {
+            return Err(not_found("offer"));
+        }
+        self.check_transferable(ticket)?;
+        self.move_ticket(ticket, user, None)
+    }
+
+    /// Moves a guest's ticket to the account that has the guest's e-mail address. It is the same person, so the event's transfer policy
+    /// does not apply, and the ticket may have been used. Their identity was checked before.
+    fn hand_over(&mut self, ticket: TicketId, user: UserId, to: UserId) -> Result<SeatOutcome, Rejection> {
+        self.check_owner(ticket, user)?;
+        if user == to {
+            return Err(wrong("the ticket already belongs to this account"));
+        }
+        self.move_ticket(ticket, to, None)
+    }
+
+    /// Checks that a ticket belongs to this user and is not void.
+    fn check_owner(&self, ticket: TicketId, user: UserId) -> Result<(), Rejection> {
+        let (order, _, issued) = self.sale.issued(ticket).ok_or_else(|| not_found("ticket"))?;
+        if self.sale.holder_of(order, ticket) != user {
+            return Err(not_found("ticket"));
+        }
+        if issued.void { Err(wrong("the ticket is void")) } else { Ok(()) }
+    }
+
+    fn check_transferable(&self, ticket: TicketId) -> Result<(), Rejection> {
+        let terms = self.sale.terms.entry;
+        if !terms.transfer {
+            return Err(wrong("tickets of this event cannot be transferred"));
+        }
+        if terms.transfer_until.is_some_and(|until| self.now.clock >= until) {
+            return Err(wrong("it is too late to transfer tickets of this event"));
+        }
+        if self.sale.head.state == SaleState::Cancelled {
+            return Err(wrong("the event is cancelled"));
+        }
+        if self.sale.book.entries.contains(&ticket) {
+            return Err(wrong("the ticket was used"));
+        }
+        Ok(())
+    }
+
+    /// Raises a ticket's epoch, sets its owner and offer, and delivers the new records to the owners' groups.
+    pub(crate) fn move_ticket(&mut self, ticket: TicketId, user: UserId, offer: Option<TicketOffer>) -> Result<SeatOutcome, Rejection> {
+        let (id, ordinal) = order_of(ticket);
+        let before = self.sale.orders.get(&id).map(|order| self.sale.holder_of(order, ticket)).ok_or_else(|| not_found("ticket"))?;
+        let until = offer.as_ref().map(|offer| offer.until);
+        let what = match (before == user, until) {
+            (false, _) => TicketChange::Transferred,
+            (true, Some(_)) => TicketChange::Offered,
+            (true, None) if self.sale.live_offer(ticket, self.now.at).is_some() => TicketChange::Withdrawn,
+            (true, None) => TicketChange::Reissued,
+        };
+        self.change_order(id, |order| {
+            let mut changed = order.tickets.to_vec();
+            if let Some(ticket) = changed.get_mut(usize::from(ordinal)) {
+                ticket.epoch = ticket.epoch.saturating_add(1);
+            }
+            order.tickets = changed.into();
+        });
+        self.sale.dead.insert(ticket);
+        self.change_holder(ticket, before, |holder| {
+            holder.user = user;
+            holder.moves = holder.moves.saturating_add(1);
+            holder.offer = offer.map(Arc::new);
+        });
+        let record = self.sale.ticket(ticket).ok_or_else(|| not_found("ticket"))?;
+        let epoch = record.epoch;
+        let mut records = Vec::with_capacity(2);
+        if before != user {
+            records.push(Delivery::Ticket(TicketRecord { user: before, moved: true, ..record.clone() }));
+        }
+        records.push(Delivery::Ticket(record));
+        self.emit_ticket(ticket, user, what);
+        self.deliver_each(records);
+        Ok(SeatOutcome::Ticket(TicketOutcome::Moved { ticket, epoch, user, until }))
+    }
+
+    pub(crate) fn change_holder(&mut self, ticket: TicketId, user: UserId, change: impl FnOnce(&mut Holder)) {
+        if let Some(holder) = self.sale.book.holders.get(&ticket) {
+            self.digest.remove(hash_holder(ticket, holder));
+        }
+        let holder = self.sale.book.holders.get_or_insert_with(ticket, || Holder { user, moves: 0, offer: None });
+        change(holder);
+        self.digest.add(hash_holder(ticket, holder));
+    }
+
+    /// Whether the actor may void these tickets of an order. A buyer may not if one of them was used, transferred or offered, or is the
+    /// company that another ticket needs.
+    pub(crate) fn check_voidable(&self, order: &Order, ordinals: &[u16], actor: Actor) -> Result<(), Rejection> {
+        if !matches!(actor, Actor::User(_)) {
+            return Ok(());
+        }
+        for &ordinal in ordinals {
+            let ticket = TicketId::of_order(order.id, ordinal);
+            if self.sale.book.entries.contains(&ticket) {
+                return Err(wrong("a ticket was used"));
+            }
+            if self.sale.holder_of(order, ticket) != order.user || self.sale.live_offer(ticket, self.now.at).is_some() {
+                return Err(wrong("a ticket was transferred or is offered"));
+            }
+        }
+        let kept = (0..).zip(order.tickets.iter()).filter(|(ordinal, ticket)| !ticket.void && !ordinals.contains(ordinal));
+        let tickets = kept.map(|(_, ticket)| (ticket.ticket_type, ticket.price > 0 || order.total == 0));
+        let Some(alone) = unaccompanied(&self.sale.terms, tickets) else { return Ok(()) };
+        Err(wrong(&format!("the ticket of the type \"{}\" needs a regular ticket: refund it first", alone.name)))
+    }
+
+    /// Removes the offers of tickets that were voided.
+    pub(crate) fn drop_offers(&mut self, order: OrderId, ordinals: &[u16]) {
+        for &ordinal in ordinals {
+            let ticket = TicketId::of_order(order, ordinal);
+            let offered = self.sale.book.holders.get(&ticket).filter(|holder| holder.offer.is_some());
+            if let Some(user) = offered.map(|holder| holder.user) {
+                self.change_holder(ticket, user, |holder| holder.offer = None);
+            }
+        }
+    }
+
+    /// Puts each record into the outbox for the slot of its user.
+    pub(crate) fn deliver_each(&mut self, records: Vec<Delivery>) {
+        let mut rest = records.into_iter().peekable();
+        while let Some(user) = rest.peek().map(Delivery::user) {
+            let mut same = Vec::new();
+            while let Some(record) = rest.next_if(|record| record.user() == user) {
+                same.push(record);
+            }
+            self.deliver(user, same);
+        }
+    }
+}
+
+/// Whether a text can be the e-mail address of an offer. It does not check whether the address exists.
+pub(crate) fn is_valid_email(text: &str) -> bool {
+    text.len() <= crate::limits::EMAIL_BYTES_MAX && text.rsplit_once('@').is_some_and(|(user, host)| !user.is_empty() && !host.is_empty())
+}

@@ -1,0 +1,79 @@
+//! Validation of commands about money.
+
+use alloc::format;
+
+use super::{at_most, chars_at_most, check_order_slot, check_tickets, malformed};
+use crate::command::MoneyCommand;
+use crate::ids::{OrderId, TicketId};
+use crate::limits::{PAYMENT_CODE_BYTES_MAX, PAYMENT_METHOD_BYTES_MAX, PAYMENT_URL_BYTES_MAX, REASON_CHARS_MAX, REPORTS_MAX};
+use crate::model::orders::{RefundReport, order_of};
+use crate::outcome::Rejection;
+
+/// Most orders that one entry refunds.
+const REFUND_NEXT_MAX: u32 = 200;
+
+/// See `check` in the parent module.
+pub(super) fn check(command: &MoneyCommand) -> Result<(), Rejection> {
+    match command {
+        MoneyCommand::Note { event, order, reference, action, .. } => {
+            check_order_slot(*event, *order)?;
+            at_most("/reference", reference, PAYMENT_METHOD_BYTES_MAX)?;
+            action.as_deref().map_or(Ok(()), |url| at_most("/action", url, PAYMENT_URL_BYTES_MAX))
+        }
+        MoneyCommand::Voided { event, order, .. } => check_order_slot(*event, *order),
+        MoneyCommand::RefundsReported { event, order, refunds, .. } => {
+            check_order_slot(*event, *order)?;
+            check_reports(refunds)
+        }
+        MoneyCommand::PaidElsewhere { event, order, reason, .. } => {
+            check_order_slot(*event, *order)?;
+            chars_at_most("/reason", reason, REASON_CHARS_MAX)
+        }
+        MoneyCommand::CaptureFailed { event, order, code, .. } | MoneyCommand::RefundRefused { event, order, code, .. } => {
+            check_order_slot(*event, *order)?;
+            at_most("/code", code, PAYMENT_CODE_BYTES_MAX)
+        }
+        MoneyCommand::Refund { event, order, tickets, amount, reason, .. } => {
+            check_order_slot(*event, *order)?;
+            chars_at_most("/reason", reason, REASON_CHARS_MAX)?;
+            check_refund(*order, tickets, *amount)
+        }
+        MoneyCommand::SellInPerson { event, hold, order, .. } => {
+            super::check_hold_slot(*event, *hold).and(super::new_order(*event, *order))
+        }
+        MoneyCommand::RefundNext { limit, .. } => match limit {
+            1..=REFUND_NEXT_MAX => Ok(()),
+            _ => Err(malformed("/limit", format!("{limit}: 1 to {REFUND_NEXT_MAX} are allowed"))),
+        },
+        MoneyCommand::Dispute { event, order, dispute, .. } => {
+            check_order_slot(*event, *order)?;
+            at_most("/dispute", dispute, PAYMENT_METHOD_BYTES_MAX)
+        }
+    }
+}
+
+fn check_reports(reports: &[RefundReport]) -> Result<(), Rejection> {
+    if reports.len() > REPORTS_MAX {
+        return Err(malformed("/refunds", format!("{}: at most {REPORTS_MAX} are allowed", reports.len())));
+    }
+    reports.iter().try_for_each(|report| {
+        if report.reference.is_empty() || report.amount == 0 {
+            return Err(malformed("/refunds", "each needs a reference and an amount"));
+        }
+        at_most("/refunds/reference", &report.reference, PAYMENT_METHOD_BYTES_MAX)?;
+        at_most("/refunds/code", &report.code, PAYMENT_CODE_BYTES_MAX)
+    })
+}
+
+fn check_refund(order: OrderId, tickets: &[TicketId], amount: Option<u64>) -> Result<(), Rejection> {
+    if amount == Some(0) {
+        return Err(malformed("/amount", "at least 1 minor unit"));
+    }
+    if tickets.is_empty() {
+        return Ok(());
+    }
+    if let Some(place) = tickets.iter().position(|&ticket| order_of(ticket).0 != order) {
+        return Err(malformed(format!("/tickets/{place}"), "the ticket belongs to another order"));
+    }
+    check_tickets(tickets)
+}

@@ -1,0 +1,239 @@
+//! Published events in each order in which they are listed, updated as the catalog changes. A page costs only the events that it reads, and
+//! filters mostly compare numbers. The order follows from the replicated catalog, so it is the same on every node.
+
+use std::collections::{BTreeSet, HashMap};
+use std::ops::Bound::{Excluded, Unbounded};
+use std::ops::Deref;
+
+use boxoffice_api::backend::{Bound, EventFilter, Sort};
+use boxoffice_ledger::catalog::CatalogLedger;
+use boxoffice_ledger::command::{Event, EventStatus};
+use boxoffice_ledger::ids::{EventId, PerformerId, VenueId};
+use boxoffice_ledger::money::Currency;
+use boxoffice_ledger::time::Timestamp;
+use boxoffice_search::fold;
+use parking_lot::Mutex;
+
+/// An event's position in an order: two numbers, a name and its id. The lowest is first; no two are equal.
+pub type Rank = (u64, u64, String, EventId);
+
+/// Bytes of a name that are compared.
+const NAME_BYTES: usize = 128;
+
+#[derive(Default)]
+pub struct Popular {
+    orders: Mutex<Orders>,
+}
+
+#[derive(Default)]
+struct Orders {
+    filled: bool,
+    lines: HashMap<EventId, FilterFields>,
+    popular: BTreeSet<Rank>,
+    soonest: BTreeSet<Rank>,
+    named: BTreeSet<Rank>,
+    /// Number of each city and category in use, by its folded text.
+    words: HashMap<String, u32>,
+}
+
+/// The fields that filters compare.
+struct FilterFields {
+    popular: Rank,
+    soonest: Rank,
+    named: Rank,
+    city: u32,
+    category: u32,
+    venue: VenueId,
+    performers: Vec<PerformerId>,
+    starts_at: Timestamp,
+    /// Local time at the venue when it starts, as if that were UTC.
+    starts_local: Timestamp,
+    over_at: Timestamp,
+    available: bool,
+    currency: Currency,
+    /// The lowest price that is still available; `None` = nothing is.
+    from_price: Option<u64>,
+}
+
+impl FilterFields {
+    /// Whether it starts at this bound or later.
+    fn is_from(&self, bound: Bound) -> bool {
+        match bound {
+            Bound::Moment(at) => self.starts_at >= at,
+            Bound::Day(midnight) => self.starts_local >= midnight,
+        }
+    }
+}
+
+/// The local time of a time zone at a moment, as if that were UTC. For a zone that this node does not know, it is UTC.
+pub fn local_time(at: Timestamp, time_zone: &str) -> Timestamp {
+    let local = || {
+        let zone = jiff::tz::TimeZone::get(time_zone).ok()?;
+        let moment = jiff::Timestamp::from_microsecond(i64::try_from(at.0).ok()?).ok()?;
+        let offset_us = i64::from(zone.to_offset(moment).seconds()) * 1_000_000;
+        at.0.checked_add_signed(offset_us).map(Timestamp)
+    };
+    local().unwrap_or(at)
+}
+
+/// Catalog changes that the lists do not have yet.
+#[derive(Debug, Default)]
+pub struct Unranked {
+    /// Events that changed, or whose sales figures did.
+    pub events: BTreeSet<EventId>,
+    pub venues: BTreeSet<VenueId>,
+    /// The catalog was replaced: everything may have changed.
+    pub everything: bool,
+}
+
+impl Popular {
+    /// Brings the lists up to date with the applied catalog. Changes are taken under the lock, so that a concurrent caller finds them
+    /// applied.
+    pub fn update<C: Deref<Target = CatalogLedger>>(&self, catalog: impl FnOnce() -> C, changed: impl FnOnce() -> Unranked) {
+        let mut orders = self.orders.lock();
+        let changed = changed();
+        if orders.filled && !changed.everything && changed.events.is_empty() && changed.venues.is_empty() {
+            return;
+        }
+        orders.update(&catalog(), changed);
+    }
+
+    /// The next events of an order that match the filter and for which `passes` is true. Returns one more than `limit` if there are more.
+    pub fn page(
+        &self,
+        filter: &EventFilter,
+        now: Timestamp,
+        after: Option<Rank>,
+        limit: usize,
+        passes: impl Fn(EventId) -> bool,
+    ) -> Vec<Rank> {
+        let orders = self.orders.lock();
+        let Some(wanted) = Wanted::new(filter, now, &orders.words) else { return Vec::new() };
+        let order = match filter.sort {
+            Sort::Popular => &orders.popular,
+            Sort::Start => &orders.soonest,
+            Sort::Name => &orders.named,
+        };
+        let rest = order.range((after.map_or(Unbounded, Excluded), Unbounded));
+        let fits = |rank: &&Rank| orders.lines.get(&rank.3).is_some_and(|line| wanted.fits(line)) && passes(rank.3);
+        rest.filter(fits).take(limit + 1).cloned().collect()
+    }
+}
+
+impl Orders {
+    fn update(&mut self, catalog: &CatalogLedger, changed: Unranked) {
+        if changed.everything || !self.filled {
+            *self = Self { filled: true, ..Self::default() };
+            catalog.events().for_each(|event| self.put(catalog, event));
+            return;
+        }
+        let moved = self.lines.iter().filter(|(_, line)| changed.venues.contains(&line.venue)).map(|(id, _)| *id);
+        let events: BTreeSet<EventId> = if changed.venues.is_empty() { changed.events } else { moved.chain(changed.events).collect() };
+        for id in events {
+            self.remove(id);
+            if let Some(event) = catalog.event(id) {
+                self.put(catalog, event);
+            }
+        }
+    }
+
+    fn remove(&mut self, id: EventId) {
+        if let Some(line) = self.lines.remove(&id) {
+            self.popular.remove(&line.popular);
+            self.soonest.remove(&line.soonest);
+            self.named.remove(&line.named);
+        }
+    }
+
+    fn put(&mut self, catalog: &CatalogLedger, event: &Event) {
+        if event.status != EventStatus::Published {
+            return;
+        }
+        let summary = catalog.summary(event.id);
+        let lowest = event.terms.prices.iter().min().copied().unwrap_or(0);
+        let zone = catalog.venue(event.venue).map_or("", |venue| &venue.time_zone);
+        // An event without a date comes last, and is not found under its old one.
+        let start = event.expected_start();
+        let line = FilterFields {
+            popular: (u64::MAX - catalog.demand(event.id).0, start.0, String::new(), event.id),
+            soonest: (start.0, 0, String::new(), event.id),
+            named: (0, 0, name_rank(&event.name), event.id),
+            city: self.word(catalog.venue(event.venue).map_or("", |venue| &venue.city)),
+            category: self.word(&event.category),
+            venue: event.venue,
+            performers: event.performers.clone(),
+            starts_at: start,
+            starts_local: local_time(start, zone),
+            over_at: event.over_at(),
+            // An event without sales figures has sold nothing.
+            available: summary.is_none_or(|summary| summary.available > 0),
+            currency: event.terms.currency,
+            from_price: summary.map_or(Some(lowest), |summary| summary.from_price),
+        };
+        self.popular.insert(line.popular.clone());
+        self.soonest.insert(line.soonest.clone());
+        self.named.insert(line.named.clone());
+        self.lines.insert(event.id, line);
+    }
+
+    fn word(&mut self, text: &str) -> u32 {
+        let next = u32::try_from(self.words.len()).unwrap_or(u32::MAX);
+        *self.words.entry(fold(text)).or_insert(next)
+    }
+}
+
+/// A name as lists compare it.
+fn name_rank(name: &str) -> String {
+    let mut folded = fold(name);
+    let mut end = folded.len().min(NAME_BYTES);
+    while !folded.is_char_boundary(end) {
+        end -= 1;
+    }
+    folded.truncate(end);
+    folded
+}
+
+/// A filter with its city and category as numbers.
+struct Wanted<'a> {
+    filter: &'a EventFilter,
+    now: Timestamp,
+    city: Option<u32>,
+    category: Option<u32>,
+}
+
+impl<'a> Wanted<'a> {
+    /// `None` when no event can match, because none has that city or category.
+    fn new(filter: &'a EventFilter, now: Timestamp, words: &HashMap<String, u32>) -> Option<Self> {
+        let number = |text: &Option<String>| match text {
+            None => Some(None),
+            Some(text) => words.get(&fold(text)).map(|&number| Some(number)),
+        };
+        Some(Self { filter, now, city: number(&filter.city)?, category: number(&filter.category)? })
+    }
+
+    fn fits(&self, line: &FilterFields) -> bool {
+        let filter = self.filter;
+        self.city.is_none_or(|city| city == line.city)
+            && self.category.is_none_or(|category| category == line.category)
+            && filter.venue.is_none_or(|venue| venue == line.venue)
+            && filter.performer.is_none_or(|performer| line.performers.contains(&performer))
+            && filter.from.is_none_or(|from| line.is_from(from))
+            && filter.to.is_none_or(|to| !line.is_from(to))
+            && (filter.from.is_some() || filter.to.is_some() || line.over_at > self.now)
+            && (!filter.available || line.available)
+            && filter.currency.is_none_or(|currency| currency == line.currency)
+            && filter.min_price.is_none_or(|least| line.from_price.is_some_and(|price| price >= least))
+            && filter.max_price.is_none_or(|most| line.from_price.is_some_and(|price| price <= most))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_are_compared_without_case_and_accents() {
+        assert_eq!(name_rank("  \u{c9}tude No. 3"), "etude no 3");
+        assert_eq!(name_rank(&"\u{4E16}".repeat(60)).len(), 126, "never half a letter");
+    }
+}

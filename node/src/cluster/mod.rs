@@ -1,0 +1,5 @@
+//! What keeps the nodes of a cluster in agreement: certificates, shared settings, and checks of the ledgers.
+
+pub mod certificates;
+pub mod inspect;
+pub(crate) mod shared_settings;

@@ -1,0 +1,61 @@
+//! The settings that must be the same on all nodes, as fingerprints that the nodes compare. The values never leave their node.
+
+use std::collections::BTreeMap;
+
+use boxoffice_cluster_config::file::Config;
+
+/// A node where one of these differs from the majority cannot serve clients: other nodes refuse its tokens and tickets, it looks for events
+/// in the wrong groups, or it cannot take payments. Any other difference only degrades something, and `boxoffice doctor` warns about it.
+pub const ESSENTIAL: [&str; 3] = ["groups", "payment.provider", "secret_file"];
+
+/// The fingerprint of each setting, by its name in the configuration.
+pub fn fingerprints(config: &Config, secret: &[u8; 32]) -> BTreeMap<String, u64> {
+    let (payment, media, backup) = (&config.payment, &config.media, &config.backup);
+    let bucket = |s3: &Option<boxoffice_cluster_config::media::Bucket>| s3.as_ref().map(|s3| (s3.endpoint.clone(), s3.bucket.clone()));
+    let values = [
+        ("groups", format!("{:?}", config.groups)),
+        ("secret_file", format!("{secret:?}")),
+        ("payment.provider", format!("{:?} {:?}", payment.provider, payment.base_url)),
+        ("payment.return_url", config.return_url()),
+        ("payment.publishable_key", format!("{:?}", payment.publishable_key)),
+        ("site", format!("{:?}", config.site)),
+        ("payment.bank_time_s", payment.bank_time_ms().to_string()),
+        ("payment.requests_per_second", format!("{:?}", payment.requests_per_second)),
+        ("tickets", format!("{:?}", config.tickets)),
+        ("accounts", format!("{:?}", config.accounts)),
+        ("single_organiser", config.single_organiser.to_string()),
+        ("media.base_url", media.base().to_owned()),
+        ("media.s3", format!("{:?}", bucket(&media.s3))),
+        ("public_url", format!("{:?}", config.public_url)),
+        ("backup", format!("{} {} {} {:?}", backup.enabled, backup.every_hours, backup.ship_seconds, bucket(&backup.s3))),
+        ("backup.key_file", backup.key_file.is_some().to_string()),
+    ];
+    values.into_iter().map(|(name, value)| (name.to_owned(), fingerprint(name, &value))).collect()
+}
+
+/// A one-way function. The secret has 256 random bits, so it cannot be found by trying.
+fn fingerprint(name: &str, value: &str) -> u64 {
+    let key = blake3::derive_key("boxoffice 2026 fingerprint of a shared setting", value.as_bytes());
+    let hash = blake3::keyed_hash(&key, name.as_bytes());
+    hash.as_bytes().first_chunk().map_or(0, |bytes| u64::from_le_bytes(*bytes))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const EXAMPLE: &str = include_str!("../../../cluster-config/examples/three-nodes.toml");
+
+    #[test]
+    fn nodes_of_one_cluster_agree_and_a_different_secret_is_detected() {
+        let [one, two] = [EXAMPLE, &EXAMPLE.replacen("node = 1", "node = 2", 1)].map(|text| Config::parse(text).unwrap());
+        let expected = fingerprints(&one, &[1; 32]);
+        assert_eq!(fingerprints(&two, &[1; 32]), expected);
+        assert!(ESSENTIAL.iter().all(|name| expected.contains_key(*name)));
+        let other = fingerprints(&one, &[2; 32]);
+        let differ: Vec<&String> = expected.keys().filter(|name| expected[*name] != other[*name]).collect();
+        assert_eq!(differ, ["secret_file"]);
+        let free = Config::parse(EXAMPLE).map(|config| Config { payment: Default::default(), ..config }).unwrap();
+        assert_ne!(fingerprints(&free, &[1; 32])["payment.provider"], expected["payment.provider"]);
+    }
+}

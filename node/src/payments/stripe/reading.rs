@@ -1,0 +1,145 @@
+//! Interprets the provider's objects.
+
+use boxoffice_ledger::ids::{AttemptId, EventId, OrderId, RefundId};
+use boxoffice_ledger::limits::PAYMENT_CODE_BYTES_MAX;
+use boxoffice_ledger::model::orders::{DisputeState, RefundReport, failure};
+use boxoffice_ledger::money::Money;
+use boxoffice_ledger::states::RefundState;
+use serde_json::Value;
+
+use super::amounts;
+use crate::payments::{DisputeReport, NoResponse, Origin, ProviderAttempt, ProviderPayment, ProviderStatus};
+
+/// Errors that are the buyer's although their type is not `card_error`.
+const BUYERS_ERRORS: [&str; 5] = [
+    "payment_intent_authentication_failure",
+    "payment_intent_payment_attempt_expired",
+    "payment_intent_payment_attempt_failed",
+    "payment_method_customer_decline",
+    "payment_method_provider_decline",
+];
+
+/// Errors that are ours even if their type is `card_error`.
+const OUR_ERRORS: [&str; 3] = ["account_invalid", "test_mode_live_card", "testmode_charges_only"];
+
+/// Longest id of the provider, in bytes.
+const REFERENCE_MAX: usize = 255;
+
+/// Whether a text can be an id of the provider. Such a text is safe as part of a URL path.
+pub fn is_reference(text: &str) -> bool {
+    (1..=REFERENCE_MAX).contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
+}
+
+/// The id of an object.
+///
+/// # Errors
+/// When it has none, which means that the response is not the provider's.
+pub fn id(object: &Value) -> Result<&str, NoResponse> {
+    object["id"].as_str().filter(|id| is_reference(id)).ok_or(NoResponse)
+}
+
+/// The state of a payment intent; `None` for a status that this version does not know.
+pub fn payment_status(intent: &Value) -> Option<ProviderStatus> {
+    let amount = |value: &Value| amounts::read(intent, value).ok();
+    Some(match intent["status"].as_str()? {
+        "requires_action" => {
+            let url = intent["next_action"]["redirect_to_url"]["url"].as_str().unwrap_or_default();
+            ProviderStatus::RequiresAction { url: url.to_owned() }
+        }
+        "processing" | "requires_confirmation" => ProviderStatus::Processing,
+        "requires_capture" => ProviderStatus::Authorized { amount: amount(&intent["amount_capturable"])? },
+        "succeeded" => {
+            let refunded = amount(&intent["latest_charge"]["amount_refunded"]).unwrap_or_default();
+            ProviderStatus::Captured { amount: amount(&intent["amount_received"])?, refunded }
+        }
+        "canceled" => ProviderStatus::Cancelled,
+        "requires_payment_method" => ProviderStatus::Declined { code: failure_code(&intent["last_payment_error"]) },
+        _ => return None,
+    })
+}
+
+/// The state and the reference of a payment intent.
+pub fn attempt(intent: &Value) -> Result<ProviderAttempt, NoResponse> {
+    Ok((payment_status(intent).ok_or(NoResponse)?, id(intent)?.to_owned()))
+}
+
+/// The code of an error object: the decline code, if it has one.
+pub fn code(error: &Value) -> String {
+    short(error["decline_code"].as_str().or(error["code"].as_str()).unwrap_or("invalid_request"))
+}
+
+fn short(code: &str) -> String {
+    code[..code.floor_char_boundary(PAYMENT_CODE_BYTES_MAX)].to_owned()
+}
+
+/// Why a payment failed. An error counts as the buyer's only if it is known to be; see [`ProviderStatus::Declined`].
+pub fn failure_code(error: &Value) -> String {
+    let (code, general) = (code(error), error["code"].as_str().unwrap_or_default());
+    if OUR_ERRORS.contains(&code.as_str()) {
+        failure::PROVIDER_ERROR.into()
+    } else if error["type"] == "card_error" || error["decline_code"].is_string() || BUYERS_ERRORS.contains(&general) {
+        code
+    } else if matches!(error["param"].as_str(), Some("payment_method" | "confirmation_token")) || general == "resource_missing" {
+        failure::UNKNOWN_METHOD.into()
+    } else {
+        failure::PROVIDER_ERROR.into()
+    }
+}
+
+/// An intent as a payment; `None` if it is not from this cluster. An unknown status counts as in progress.
+pub fn payment(intent: &Value, cluster: &str) -> Option<Result<ProviderPayment, NoResponse>> {
+    let origin = origin(intent, cluster)?;
+    let read = || {
+        let total = Money { amount: amounts::read(intent, &intent["amount"])?, currency: amounts::currency(intent)? };
+        let status = payment_status(intent).unwrap_or(ProviderStatus::Processing);
+        Ok(ProviderPayment {
+            origin,
+            reference: id(intent)?.to_owned(),
+            status,
+            total,
+            is_disputed: intent["latest_charge"]["disputed"] == true,
+        })
+    };
+    Some(read())
+}
+
+/// A refund. An unknown status counts as pending.
+pub fn refund(refund: &Value) -> Result<RefundReport, NoResponse> {
+    let (state, code) = match refund["status"].as_str() {
+        Some("succeeded") => (RefundState::Done, ""),
+        Some(status @ ("failed" | "canceled")) => (RefundState::Failed, refund["failure_reason"].as_str().unwrap_or(status)),
+        _ => (RefundState::Requested, ""),
+    };
+    let metadata = |name: &str| refund["metadata"][name].as_str().unwrap_or_default();
+    Ok(RefundReport {
+        reference: id(refund)?.to_owned(),
+        refund: RefundId::parse(metadata("refund")).ok(),
+        tickets: metadata("tickets").split(',').filter_map(|ordinal| ordinal.parse().ok()).collect(),
+        amount: amounts::read(refund, &refund["amount"])?,
+        state,
+        code: short(code),
+    })
+}
+
+/// A dispute. An unknown status counts as open.
+pub fn dispute(dispute: &Value) -> Result<DisputeReport, NoResponse> {
+    let state = match dispute["status"].as_str() {
+        Some("warning_needs_response" | "warning_under_review") => DisputeState::Inquiry,
+        Some("warning_closed" | "prevented") => DisputeState::Closed,
+        Some("lost") => DisputeState::Lost,
+        Some("won") => DisputeState::Won,
+        _ => DisputeState::Open,
+    };
+    Ok(DisputeReport { id: id(dispute)?.to_owned(), state, amount: amounts::read(dispute, &dispute["amount"]).unwrap_or_default() })
+}
+
+/// Reads the metadata of an intent, a charge or a refund; `None` when this cluster did not create it.
+pub fn origin(object: &Value, cluster: &str) -> Option<Origin> {
+    let text = |name: &str| object["metadata"][name].as_str();
+    text("cluster").filter(|name| *name == cluster)?;
+    Some(Origin {
+        attempt: AttemptId::parse(text("attempt")?).ok()?,
+        order: OrderId::parse(text("order")?).ok()?,
+        event: EventId::parse(text("event")?).ok()?,
+    })
+}

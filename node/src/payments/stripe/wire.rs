@@ -1,0 +1,196 @@
+//! Sends requests to the provider and classifies the responses. Logs neither the key nor the content of requests.
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use anyhow::Context;
+use boxoffice_cluster_config::request_tag::LOG_TARGET;
+use parking_lot::Mutex;
+use reqwest::header::{AUTHORIZATION, CONTENT_TYPE, HeaderMap, HeaderName, HeaderValue};
+use serde_json::Value;
+use tracing::Instrument;
+
+use super::reading;
+use crate::payments::health::Requests;
+use crate::payments::pacer::Pacer;
+use crate::payments::{NoResponse, http};
+
+/// The version of Stripe's API that the adapter uses.
+pub const API_VERSION: &str = "2024-06-20";
+
+/// Maximum size of a response.
+const RESPONSE_BYTES_MAX: usize = 2 * 1024 * 1024;
+
+/// A response about the request itself. Everything else (no response, a server error, a rate limit) is [`NoResponse`].
+#[derive(Debug)]
+pub enum ApiResponse {
+    Object {
+        object: Value,
+        /// Whether this is the stored response to the first request with the same idempotency key.
+        replayed: bool,
+    },
+    /// Refused for good, with this error object.
+    Refused(Value),
+    /// The API key is wrong, or lacks a permission.
+    Denied(Value),
+    /// No request with this idempotency key can succeed: the first one had other parameters, or ended with a server error that the provider
+    /// repeats. That first request may have had an effect, or may still have one.
+    KeySpent,
+}
+
+/// A page of a list, newest first.
+pub struct Page {
+    pub objects: Vec<Value>,
+    /// The id of the last object, if the list goes on.
+    pub next: Option<String>,
+}
+
+pub struct Wire {
+    http: reqwest::Client,
+    base_url: String,
+    headers: HeaderMap,
+    pacer: Arc<Pacer>,
+    requests: Mutex<Requests>,
+}
+
+/// A response that was received completely.
+struct Received {
+    status: u16,
+    replayed: bool,
+    body: Value,
+}
+
+impl Wire {
+    /// Creates a client for the provider with this base URL.
+    ///
+    /// # Errors
+    /// When TLS cannot be set up, or the key is not a valid header value.
+    pub fn new(base_url: &str, key: &str, pacer: Arc<Pacer>) -> anyhow::Result<Self> {
+        let mut secret =
+            HeaderValue::try_from(format!("Bearer {key}")).context("the payment provider's key contains invalid characters")?;
+        secret.set_sensitive(true);
+        let headers = HeaderMap::from_iter([
+            (AUTHORIZATION, secret),
+            (CONTENT_TYPE, HeaderValue::from_static("application/x-www-form-urlencoded")),
+            (HeaderName::from_static("stripe-version"), HeaderValue::from_static(API_VERSION)),
+        ]);
+        let base_url = base_url.trim_end_matches('/').to_owned();
+        let http = http::client(std::slice::from_ref(&base_url)).context("cannot create an HTTP client for the payment provider")?;
+        Ok(Self { http, base_url, headers, pacer, requests: Mutex::default() })
+    }
+
+    /// Reads an object; `None` if it does not exist.
+    pub async fn get(&self, path: &str, query: &[(&str, &str)]) -> Result<Option<Value>, NoResponse> {
+        let url = format!("{}{path}?{}", self.base_url, encode(query));
+        match self.send(path, self.http.get(url)).await? {
+            ApiResponse::Object { object, .. } => Ok(Some(object)),
+            ApiResponse::Refused(error) => {
+                tracing::warn!(path, code = reading::code(&error), "the payment provider refused a query");
+                Ok(None)
+            }
+            ApiResponse::Denied(_) | ApiResponse::KeySpent => Err(NoResponse),
+        }
+    }
+
+    /// Reads up to 100 objects that are older than the one with the id `after`. `None` if the query names an unknown object.
+    pub async fn list(&self, path: &str, query: &[(&str, &str)], after: Option<&str>) -> Result<Option<Page>, NoResponse> {
+        let paging = [("limit", "100")].into_iter().chain(after.map(|after| ("starting_after", after)));
+        let query: Vec<(&str, &str)> = query.iter().copied().chain(paging).collect();
+        let Some(mut list) = self.get(path, &query).await? else { return Ok(None) };
+        let Value::Array(objects) = list["data"].take() else { return Err(NoResponse) };
+        let next = objects.last().filter(|_| list["has_more"] == true).map(|last| reading::id(last).map(str::to_owned)).transpose()?;
+        Ok(Some(Page { objects, next }))
+    }
+
+    /// `key` is the idempotency key.
+    pub async fn post(&self, path: &str, key: Option<&str>, form: &[(&str, &str)]) -> Result<ApiResponse, NoResponse> {
+        let request = self.http.post(format!("{}{path}", self.base_url)).body(encode(form));
+        let request = match key {
+            Some(key) => request.header("idempotency-key", key),
+            None => request,
+        };
+        self.send(path, request).await
+    }
+
+    pub fn requests(&self) -> Requests {
+        *self.requests.lock()
+    }
+
+    /// Logs and counts an error that only the operator can correct.
+    pub fn record_account_error(&self, path: &str, error: &Value) {
+        let (code, reason) = (reading::code(error), error["message"].as_str().unwrap_or_default());
+        tracing::error!(path, code, reason, "the payment provider refuses our requests: check the account and the section [payment]");
+        let mut requests = self.requests.lock();
+        requests.account_errors += 1;
+        requests.account_error_at = Some(Instant::now());
+    }
+
+    /// Records that the account can take payments.
+    pub fn clear_account_error(&self) {
+        self.requests.lock().account_error_at = None;
+    }
+
+    async fn send(&self, path: &str, request: reqwest::RequestBuilder) -> Result<ApiResponse, NoResponse> {
+        let span = tracing::debug_span!(target: LOG_TARGET, "payment provider", otel.kind = "client", url.path = path);
+        let response = self.send_in_turn(path, request).instrument(span).await;
+        match &response {
+            Ok(ApiResponse::Denied(error)) => self.record_account_error(path, error),
+            Ok(ApiResponse::KeySpent) | Err(NoResponse) => self.requests.lock().no_response += 1,
+            Ok(_) => self.requests.lock().responded += 1,
+        }
+        response
+    }
+
+    async fn send_in_turn(&self, path: &str, request: reqwest::RequestBuilder) -> Result<ApiResponse, NoResponse> {
+        // Buyers wait only for cards and authorizations.
+        let is_background = !path.starts_with("/v1/payment_") || path.ends_with("/capture") || path.ends_with("/cancel");
+        let turn = if is_background { Some(self.pacer.acquire_background().await) } else { self.pacer.acquire_urgent().await };
+        let Some(turn) = turn else {
+            tracing::warn!(path, "did not send a request to the payment provider, because too many are waiting");
+            return Err(NoResponse);
+        };
+        let received = self.exchange(path, request).await;
+        turn.end(received.as_ref().ok().map(|received| received.status));
+        let Received { status, replayed, body } = received?;
+        classify(status, replayed, body)
+            .inspect_err(|NoResponse| tracing::warn!(path, status, "the payment provider returned an unexpected response"))
+    }
+
+    async fn exchange(&self, path: &str, request: reqwest::RequestBuilder) -> Result<Received, NoResponse> {
+        let lost = |error: reqwest::Error| {
+            tracing::warn!(path, error = %error.without_url(), "the payment provider did not answer");
+            NoResponse
+        };
+        let mut response = request.headers(self.headers.clone()).send().await.map_err(lost)?;
+        let status = response.status().as_u16();
+        let replayed = response.headers().get("idempotent-replayed").is_some_and(|value| value == "true");
+        let mut bytes = Vec::new();
+        while let Some(chunk) = response.chunk().await.map_err(lost)? {
+            if bytes.len() + chunk.len() > RESPONSE_BYTES_MAX {
+                tracing::warn!(path, status, "the payment provider's answer is too large");
+                return Err(NoResponse);
+            }
+            bytes.extend_from_slice(&chunk);
+        }
+        Ok(Received { status, replayed, body: serde_json::from_slice(&bytes).unwrap_or_default() })
+    }
+}
+
+/// Classifies a response.
+pub fn classify(status: u16, replayed: bool, body: Value) -> Result<ApiResponse, NoResponse> {
+    if status == 200 && body.is_object() {
+        return Ok(ApiResponse::Object { object: body, replayed });
+    }
+    let error = &body["error"];
+    match (status, error["type"].as_str()) {
+        (400, Some("idempotency_error")) => Ok(ApiResponse::KeySpent),
+        (500.., _) if replayed => Ok(ApiResponse::KeySpent),
+        (400 | 402 | 404, Some("invalid_request_error" | "card_error")) => Ok(ApiResponse::Refused(error.clone())),
+        (401 | 403, _) => Ok(ApiResponse::Denied(error.clone())),
+        _ => Err(NoResponse),
+    }
+}
+
+fn encode(pairs: &[(&str, &str)]) -> String {
+    form_urlencoded::Serializer::new(String::new()).extend_pairs(pairs).finish()
+}

@@ -1,0 +1,232 @@
+//! Erases accounts, in the steps that `ledger/src/accounts/erasure.rs` shows. Every step can be repeated, and a request and the worker may
+//! run the same erasure at the same time.
+
+use std::collections::BTreeSet;
+
+use boxoffice_api::backend::{BackendResult, Context, Failure, Revision};
+use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_ledger::accounts::{Account, AccountLedger, Erasure};
+use boxoffice_ledger::catalog::CatalogLedger;
+use boxoffice_ledger::command::{
+    AccountCommand, CatalogCommand, EmailCommand, ErasureCommand, Event, EventStatus, QueueCommand, Role, SeatCommand,
+};
+use boxoffice_ledger::ids::{EventId, OrderId, Request, RequestId, UserId};
+use boxoffice_ledger::machine::Machine;
+use boxoffice_ledger::model::orders::{Order, Refund};
+use boxoffice_ledger::model::tickets::TicketAction;
+use boxoffice_ledger::model::webhooks::WebhookCommand;
+use boxoffice_ledger::outcome::{AccountOutcome, Obstacle, Rejection};
+use boxoffice_ledger::seats::SeatLedger;
+use boxoffice_ledger::states::RefundState;
+use boxoffice_ledger::time::Timestamp;
+use futures::future::try_join_all;
+
+use crate::new_id;
+use crate::service::shards::by_group;
+use crate::service::{Applied, Service, linearizable, refused};
+
+impl Service {
+    /// Erases an account, with the guests that were the same person.
+    ///
+    /// # Errors
+    /// `ErasureRefused` with the reason if it is still needed. After [`Failure::Unknown`], the worker erases or reopens it.
+    pub async fn erase(&self, cx: Context, account: &Account) -> BackendResult<Revision> {
+        self.close_account(cx, account).await?;
+        self.resume_erasure(cx, account.id).await.map_err(|failure| match failure {
+            Failure::Rejected(..) => failure,
+            _ => Failure::Unknown,
+        })
+    }
+
+    /// Completes the erasure of a closed account from whichever step it has reached, or reopens the account.
+    pub async fn resume_erasure(&self, cx: Context, user: UserId) -> BackendResult<Revision> {
+        if let Some(account) = self.decide_erasure(cx, user).await? {
+            for guest in self.guests_of(cx, &account).await? {
+                match self.erase_guest(cx, &guest).await {
+                    // This guest still has tickets, and is erased after their event like any other.
+                    Ok(()) | Err(Failure::Rejected(..)) => {}
+                    Err(failure) => return Err(failure),
+                }
+            }
+            self.remove_traces(cx, &account).await?;
+        }
+        Ok(self.erasure_step(cx, user, ErasureCommand::Finish).await?.revision)
+    }
+
+    async fn erase_guest(&self, cx: Context, guest: &Account) -> BackendResult<()> {
+        self.close_account(cx, guest).await?;
+        if let Some(guest) = self.decide_erasure(cx, guest.id).await? {
+            self.remove_traces(cx, &guest).await?;
+        }
+        self.erasure_step(cx, guest.id, ErasureCommand::Finish).await.map(drop)
+    }
+
+    /// Looks for obstacles first, so that a refusal does not interrupt the owner's access.
+    async fn close_account(&self, cx: Context, account: &Account) -> BackendResult<()> {
+        if let Some(obstacle) = self.find_obstacle(cx, account).await? {
+            return self.refuse_erasure(cx, account.id, obstacle).await;
+        }
+        let command = ErasureCommand::Close { attempt: new_id::entropy() as u64, version: account.version };
+        let applied = self.erasure_step(cx, account.id, command).await?;
+        boxoffice_raft::crash_point!("erasure.after_close");
+        match applied.outcome {
+            AccountOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
+            _ => Ok(()),
+        }
+    }
+
+    /// Returns the account once its erasure is decided; `None` if it is gone already. Fails if it was reopened.
+    async fn decide_erasure(&self, cx: Context, user: UserId) -> BackendResult<Option<Account>> {
+        let Some(account) = self.account_now(cx, user).await? else { return Ok(None) };
+        let mut obstacle = None;
+        if let Some(Erasure::Closed(attempt)) = account.erasure {
+            // A request to accept an offer may be on its way. It either fails from here on, or has caused an obstacle.
+            self.forget_address(cx, &account).await?;
+            obstacle = self.find_obstacle(cx, &account).await?;
+            let command = if obstacle.is_some() { ErasureCommand::Reopen { attempt } } else { ErasureCommand::Decide { attempt } };
+            self.erasure_step(cx, user, command).await?;
+        }
+        // Another node may have decided first.
+        match self.account_now(cx, user).await? {
+            Some(account) if account.erasure != Some(Erasure::Decided) => {
+                self.refuse_erasure(cx, user, obstacle.unwrap_or(Obstacle::Changing)).await
+            }
+            decided => Ok(decided),
+        }
+    }
+
+    async fn refuse_erasure<T>(&self, cx: Context, user: UserId, obstacle: Obstacle) -> BackendResult<T> {
+        let revision = self.ask_user(cx, user).position().await?.revision;
+        refused(Rejection::ErasureRefused { reason: obstacle }, revision, false)
+    }
+
+    /// Reads the groups in the direction in which tickets move: from guests to event groups to the account. So none can be missed.
+    async fn find_obstacle(&self, cx: Context, account: &Account) -> BackendResult<Option<Obstacle>> {
+        let user = account.id;
+        self.barrier(cx, CATALOG).await?;
+        for guest in self.guests_of(cx, account).await?.iter().filter(|guest| guest.heir == Some(user)) {
+            if self.has_coming_tickets(cx, guest.id).await? {
+                return Ok(Some(Obstacle::HandOver));
+            }
+        }
+        let activity = try_join_all(self.counts.event_groups().map(|group| self.ask(linearizable(cx), group).activity(user))).await?;
+        if activity.iter().any(|read| read.value.0) {
+            return Ok(Some(Obstacle::Hold));
+        }
+        let is_changing = activity.iter().any(|read| read.value.1);
+        let is_open = |order: &Order| order.owed() > 0 || order.refunds.iter().any(|refund| refund.state == RefundState::Requested);
+        let is_organised = |event: &Event| event.owner == user && event.status == EventStatus::Published && closes_at(event) > self.clock();
+        Ok(match () {
+            () if self.has_coming_tickets(cx, user).await? => Some(Obstacle::Tickets),
+            () if !self.orders_where(cx, user, is_open).await?.is_empty() => Some(Obstacle::Refund),
+            () if account.role != Role::Guest && self.catalog.read().events().any(is_organised) => Some(Obstacle::Events),
+            () => is_changing.then_some(Obstacle::Changing),
+        })
+    }
+
+    /// Valid tickets of a cancelled event count, too: they are about to be refunded.
+    async fn has_coming_tickets(&self, cx: Context, user: UserId) -> BackendResult<bool> {
+        let tickets = self.ask_user(linearizable(cx), user).tickets_of(user, usize::MAX).await?.value;
+        let events: BTreeSet<EventId> = tickets.iter().filter(|ticket| !ticket.void && !ticket.moved).map(|ticket| ticket.event).collect();
+        let (catalog, now) = (self.catalog.read(), self.clock());
+        let mut events = events.into_iter().filter_map(|event| catalog.event(event));
+        Ok(events.any(|event| event.status == EventStatus::Cancelled || closes_at(event) > now))
+    }
+
+    /// A user's orders for which `fits` is true, of the events in memory.
+    async fn orders_where(&self, cx: Context, user: UserId, fits: impl Fn(&Order) -> bool) -> BackendResult<Vec<(EventId, OrderId)>> {
+        let (cx, mut found) = (linearizable(cx), Vec::new());
+        for (group, orders) in by_group(self.ask_user(cx, user).orders_of(user).await?.value, |(event, _)| self.event_group(*event)) {
+            let orders = self.ask(cx, group).orders_in_memory(orders).await?.value;
+            found.extend(orders.iter().filter(|(_, order)| fits(order)).map(|(event, order)| (*event, order.id)));
+        }
+        Ok(found)
+    }
+
+    /// The guests that are known to be the owner of an account: they handed their tickets over to it, or have its confirmed address.
+    async fn guests_of(&self, cx: Context, account: &Account) -> BackendResult<Vec<Account>> {
+        if account.role == Role::Guest {
+            return Ok(Vec::new());
+        }
+        let email = account.email_confirmed.then(|| account.email.to_string());
+        let asked = self.counts.user_groups().map(|group| self.ask(linearizable(cx), group).guests_of(account.id, email.clone()));
+        Ok(try_join_all(asked).await?.into_iter().flat_map(|read| read.value).collect())
+    }
+
+    /// Ends the offers to an account's address. The senders' groups come first: otherwise they would queue an e-mail to the address.
+    async fn forget_address(&self, cx: Context, account: &Account) -> BackendResult<()> {
+        // The address of a guest may also be that of an account.
+        if account.role == Role::Guest {
+            return Ok(());
+        }
+        let (email, is_confirmed) = (account.email.to_string(), account.email_confirmed);
+        let command = ErasureCommand::ForgetAddress { email: email.clone(), is_confirmed };
+        let command = AccountCommand::Erasure { user: account.id, command };
+        try_join_all(self.counts.user_groups().map(|group| self.write_after_reads::<AccountLedger>(cx, group, &command))).await?;
+        if !is_confirmed {
+            return Ok(());
+        }
+        let offered =
+            try_join_all(self.counts.event_groups().map(|group| self.ask(linearizable(cx), group).addressed_to(email.clone()))).await?;
+        let offered: Vec<_> = offered.into_iter().flat_map(|read| read.value).collect();
+        let declines = offered.into_iter().map(|(event, ticket)| (event, TicketAction::Decline { ticket, email: email.clone() }));
+        try_join_all(declines.map(|(event, action)| self.erase_in_event(cx, event, action))).await.map(drop)
+    }
+
+    /// Removes what other groups have of an account. A refusal means that it is gone already.
+    async fn remove_traces(&self, cx: Context, account: &Account) -> BackendResult<()> {
+        let user = account.id;
+        self.barrier(cx, CATALOG).await?;
+        for (event, order) in self.orders_where(cx, user, |order| order.refunds.iter().any(Refund::has_reason_of_buyer)).await? {
+            self.erase_in_event(cx, event, TicketAction::EraseReasons { order }).await?;
+        }
+        // Only an account that has changed its address, or tried to, has pointers.
+        for group in self.counts.user_groups().filter(|_| account.email_changes > 0).collect::<Vec<_>>() {
+            for (email, change) in self.ask(linearizable(cx), group).pointers_to(user).await?.value {
+                let command = EmailCommand::Release { email, change };
+                self.write_after_reads::<AccountLedger>(cx, group, &AccountCommand::Email { user, command }).await?;
+            }
+        }
+        if account.role == Role::Guest {
+            return Ok(());
+        }
+        for group in self.counts.event_groups() {
+            for (event, ..) in self.ask(linearizable(cx), group).waitlists(user).await?.value {
+                let command = SeatCommand::Queue(QueueCommand::LeaveWaitlist { request: new_request(), event, user });
+                self.write_after_reads::<SeatLedger>(cx, group, &command).await?;
+            }
+        }
+        let webhooks: Vec<_> = self.catalog.read().webhooks().all().filter(|hook| hook.owner == user).map(|hook| hook.id).collect();
+        for webhook in webhooks {
+            let command = CatalogCommand::Webhook(WebhookCommand::Delete { request: new_request(), webhook });
+            self.write_after_reads::<CatalogLedger>(cx, CATALOG, &command).await?;
+        }
+        Ok(())
+    }
+
+    async fn erase_in_event(&self, cx: Context, event: EventId, action: TicketAction) -> BackendResult<()> {
+        let command = SeatCommand::Ticket { request: new_request(), event, action };
+        self.write_after_reads::<SeatLedger>(cx, self.event_group(event), &command).await.map(drop)
+    }
+
+    async fn erasure_step(&self, cx: Context, user: UserId, command: ErasureCommand) -> BackendResult<Applied<AccountOutcome>> {
+        self.write_after_reads::<AccountLedger>(cx, self.user_group(user), &AccountCommand::Erasure { user, command }).await
+    }
+
+    /// The command gets a later timestamp than the steps before it, so that no restore has it without them.
+    async fn write_after_reads<M: Machine>(&self, cx: Context, group: GroupId, command: &M::Command) -> BackendResult<Applied<M::Outcome>> {
+        self.catch_up().await;
+        self.write::<M>(cx, group, command).await
+    }
+}
+
+/// When the doors of an event close.
+pub fn closes_at(event: &Event) -> Timestamp {
+    event.doors().1
+}
+
+/// These commands have no second effect, so a repeat needs no remembered reply.
+fn new_request() -> Request {
+    Request { id: RequestId(new_id::entropy()), fingerprint: 0 }
+}

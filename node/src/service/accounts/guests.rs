@@ -1,0 +1,275 @@
+//! Guests: their accounts, the links that are mailed to them, and what these links do. The user group decides about accounts, the event
+//! groups about tickets. Opening the link again continues a hand-over that was interrupted.
+
+use async_trait::async_trait;
+use boxoffice_api::backend::{BackendResult, Caller, Context, Failure, Grant, Guests, OpenedSession, Visitor, WriteContext, Written};
+use boxoffice_ledger::accounts::{Account, AccountLedger};
+use boxoffice_ledger::command::{AccountCommand, EmailCommand, GuestCommand, Role, SessionCommand};
+use boxoffice_ledger::ids::{EventId, OrderId, Request, SessionId, TicketId, UserId};
+use boxoffice_ledger::model::tickets::TicketAction;
+use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
+use boxoffice_ledger::time::{Millis, Now};
+use futures::future::try_join_all;
+
+use super::identity::done_by_link;
+use super::users::account_view;
+use crate::accounts::credentials::{Kind, Named};
+use crate::mail::{Email, SendError, notices, templates};
+use crate::new_id;
+use crate::service::shards::mail_result;
+use crate::service::{Service, linearizable, refused};
+
+/// Maximum number of a guest's orders in one e-mail.
+const ORDERS_MAX: usize = 100;
+
+/// Maximum number of guests with the same address who are mailed at once, newest first. Each purchase without a session creates another
+/// guest.
+const GUESTS_MAX: usize = 10;
+
+/// A link that expires within this time is extended when it is mailed again.
+const RENEW_BEFORE: Millis = Millis::from_mins(90 * 24 * 60);
+
+/// Maximum number of tickets that one hand-over moves; more than any guest buys.
+const TICKETS_MAX: usize = 1000;
+
+#[async_trait]
+impl Guests for Service {
+    async fn open_guest(&self, cx: Context, email: &str, name: String, visitor: Visitor) -> BackendResult<OpenedSession> {
+        let user = UserId::new(new_id::now_ms(), new_id::slot_of_email(email), new_id::entropy());
+        self.guest_write(cx, user, GuestCommand::Open { email: email.into(), name: name.clone() }).await?;
+        let account = boxoffice_api::backend::Account { user, email: email.into(), name, role: Role::Guest, version: 0 };
+        self.guest_session(cx, account, visitor).await
+    }
+
+    async fn correct_guest(
+        &self,
+        cx: Context,
+        caller: Caller,
+        session: SessionId,
+        email: &str,
+    ) -> BackendResult<boxoffice_api::backend::Account> {
+        let command = GuestCommand::Correct { email: email.into(), session };
+        match self.guest_write(cx, caller.user, command).await.map_err(Failure::first) {
+            Err(Failure::Rejected(Rejection::NotFound { .. }, revision)) => {
+                let detail = "only the browser in which the tickets were bought can correct the address".into();
+                return Err(Failure::Rejected(Rejection::WrongState { detail }, revision));
+            }
+            other => other?,
+        }
+        let account = self.account_now(cx, caller.user).await?.ok_or(Failure::NotFound("user"))?;
+        // The address is corrected in any case, and the guest needs the new session. They can also replace each code themselves.
+        if account.email_changes > 0
+            && let Err(failure) = self.reissue_all(cx, &account).await
+        {
+            tracing::warn!(user = %account.id, ?failure, "failed to replace the ticket codes of a guest who corrected their address");
+        }
+        Ok(account_view(&account))
+    }
+
+    async fn open_guest_link(&self, cx: Context, token: &str, visitor: Visitor) -> BackendResult<OpenedSession> {
+        let account = self.guest_of_link(cx, token).await?;
+        if account.heir.is_some() {
+            return Err(Failure::LinkOver);
+        }
+        self.guest_session(cx, account_view(&account), visitor).await
+    }
+
+    async fn claim_guest(&self, cx: Context, request: Request, token: &str, password: String) -> BackendResult<Written<()>> {
+        let user = self.credentials.read(Kind::Guest, token).ok_or(Failure::LinkOver)?.user;
+        let account = self.account_now(cx, user).await?.ok_or(Failure::LinkOver)?;
+        let hash = self.hash_new_password(&account, password).await?;
+        let is_retry = self.ask_user(linearizable(cx), user).reply_exists(request).await?.value;
+        // By the time of a retry the account is not a guest any more, so only the first request checks the link.
+        if !is_retry {
+            let guest = self.guest_of_link(cx, token).await?;
+            self.free_if_stale(cx, &guest.email).await?;
+            if guest.moved {
+                self.reserve_corrected(cx, &guest).await?;
+            }
+        }
+        let command = GuestCommand::Claim { request, token: self.credentials.hash(token), hash };
+        done_by_link(self.write_account(cx, user, &AccountCommand::Guest { user, command }).await?)
+    }
+
+    async fn hand_over_guest(&self, cx: Context, caller: Caller, token: &str) -> BackendResult<u32> {
+        let guest = self.guest_of_link(cx, token).await?;
+        let own = self.account_now(cx, caller.user).await?.ok_or(Failure::NotFound("user"))?;
+        if own.email != guest.email || own.role == Role::Guest {
+            return Err(Failure::LinkOver);
+        }
+        let command = GuestCommand::HandOver { token: self.credentials.hash(token), heir: own.id };
+        done_by_link(self.write_account(cx, guest.id, &AccountCommand::Guest { user: guest.id, command }).await?)?;
+        // An erasure of the account that begins from here on sees the hand-over. No tickets must move to one that began before.
+        self.check_access_remains(cx).await?;
+        let mut moved = 0;
+        for (event, ticket) in self.tickets_of_guest(cx, guest.id).await? {
+            moved += u32::from(self.hand_over(cx, event, ticket, guest.id, own.id).await?);
+        }
+        Ok(moved)
+    }
+}
+
+impl Service {
+    /// Mails a guest the link to their tickets, with the orders that they have had no e-mail about.
+    pub async fn mail_new_orders(&self, cx: Context, user: UserId) -> Result<bool, SendError> {
+        let account = self.account_now(cx, user).await?.ok_or(Failure::NotFound("user"))?;
+        if account.email.is_empty() {
+            return Ok(false);
+        }
+        self.mailer.send(self.guest_email(cx, &account, templates::ORDERED, account.invited).await?).await?;
+        Ok(true)
+    }
+
+    /// Records how many orders a guest has been e-mailed about. `change` is the number of address corrections when the e-mail was sent.
+    pub async fn mark_mailed(&self, cx: Context, user: UserId, orders: u32, change: u32) -> BackendResult<()> {
+        self.guest_write(cx, user, GuestCommand::Invited { orders, change }).await
+    }
+
+    /// Mails the guests with this address the links to their tickets. Returns whether there are any.
+    pub async fn mail_guests_at(&self, cx: Context, email: &str) -> Result<bool, SendError> {
+        let asked = self.counts.user_groups().map(|group| self.ask(cx, group).guests_at(email.into(), GUESTS_MAX));
+        let mut guests: Vec<Account> = try_join_all(asked).await?.into_iter().flat_map(|read| read.value).collect();
+        guests.sort_by_key(|guest| std::cmp::Reverse(guest.opened_at));
+        guests.truncate(GUESTS_MAX);
+        let has_any = !guests.is_empty();
+        for guest in guests {
+            mail_result(self.ask_user(cx, guest.id).mail_guest(guest).await)?;
+        }
+        Ok(has_any)
+    }
+
+    /// The e-mail to a guest with the link to their tickets, and all orders except the first `after`.
+    pub async fn guest_email(&self, cx: Context, guest: &Account, reason: templates::Reason, after: u32) -> BackendResult<Email> {
+        let link = self.guest_link(cx, guest).await?;
+        let (text, orders) = self.orders_after(guest, after)?;
+        let tickets = self.mailed_tickets(cx, guest.id, &orders).await?;
+        Ok(Email { tickets, ..templates::guest_tickets(guest.email.to_string(), reason, &link, &text) })
+    }
+
+    /// The link to a guest's tickets. It is the same in all e-mails, until the guest ends all access.
+    pub async fn guest_link(&self, cx: Context, guest: &Account) -> BackendResult<String> {
+        let token = self.credentials.stable(Kind::Guest, Named { user: guest.id, object: guest.version.into() });
+        let hash = self.credentials.hash(&token);
+        let at = self.accounts(self.user_group(guest.id))?.read().at();
+        if !guest.is_guest_link(hash, at.plus(RENEW_BEFORE)) {
+            self.guest_write(cx, guest.id, GuestCommand::Ask { token: hash }).await?;
+        }
+        Ok(format!("{}/#/guest/{token}", self.links))
+    }
+
+    /// The text about all orders of a guest except the first `after`, for an e-mail, and their ids.
+    fn orders_after(&self, guest: &Account, after: u32) -> BackendResult<(String, Vec<OrderId>)> {
+        let group = self.user_group(guest.id);
+        let orders: Vec<_> = {
+            let accounts = self.accounts(group)?.read();
+            newest(accounts.orders_of(guest.id, None).collect(), after as usize).collect()
+        };
+        let mut text = String::new();
+        for order in &orders {
+            let Some(event) = self.event_view(order.event) else { continue };
+            text += &notices::ordered(&self.accounts(group)?.read(), &event, order);
+            text.push('\n');
+        }
+        Ok((text, orders.iter().map(|order| order.id).collect()))
+    }
+
+    /// Reserves the corrected address of a guest who becomes a customer. Its slot may be in another group.
+    async fn reserve_corrected(&self, cx: Context, guest: &Account) -> BackendResult<()> {
+        let group = self.user_slot_group(new_id::slot_of_email(&guest.email));
+        let command = EmailCommand::Reserve { email: guest.email.to_string(), change: guest.email_changes };
+        let applied = self.write::<AccountLedger>(cx, group, &AccountCommand::Email { user: guest.id, command }).await?;
+        match applied.outcome {
+            AccountOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
+            _ => Ok(()),
+        }
+    }
+
+    /// The guest of a mailed link, confirmed by a quorum.
+    async fn guest_of_link(&self, cx: Context, token: &str) -> BackendResult<Account> {
+        let user = self.credentials.read(Kind::Guest, token).ok_or(Failure::LinkOver)?.user;
+        let (account, Now { at, .. }) = self.ask_user(linearizable(cx), user).account(user).await?.value;
+        account.filter(|account| account.is_guest_link(self.credentials.hash(token), at)).ok_or(Failure::LinkOver)
+    }
+
+    pub async fn guest_write(&self, cx: Context, user: UserId, command: GuestCommand) -> BackendResult<()> {
+        let applied = self.write_account(cx, user, &AccountCommand::Guest { user, command }).await?;
+        match applied.outcome {
+            AccountOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
+            _ => Ok(()),
+        }
+    }
+
+    async fn guest_session(&self, cx: Context, account: boxoffice_api::backend::Account, visitor: Visitor) -> BackendResult<OpenedSession> {
+        let user = account.user;
+        let session = SessionId::new(new_id::now_ms(), user.slot(), new_id::entropy());
+        let refresh_token = self.credentials.draw(Kind::Refresh, Named { user, object: session.0 });
+        let Visitor { address, agent, .. } = visitor;
+        let token = self.credentials.hash(&refresh_token);
+        let command = SessionCommand::Open { session, version: account.version, token, address, agent };
+        let applied = self.write_account(cx, user, &AccountCommand::Session { user, command }).await?;
+        match applied.outcome {
+            AccountOutcome::Done => Ok(OpenedSession { account, session, refresh_token, device: None }),
+            AccountOutcome::Rejected(Rejection::VersionMismatch { .. } | Rejection::NotFound { .. }) => Err(Failure::LinkOver),
+            AccountOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
+            _ => Err(Failure::Unknown),
+        }
+    }
+
+    /// Valid tickets of a guest, from the guest's group and from the outboxes of the event groups.
+    async fn tickets_of_guest(&self, cx: Context, guest: UserId) -> BackendResult<Vec<(EventId, TicketId)>> {
+        let cx = linearizable(cx);
+        let (pending, complete) = self.undelivered(cx, guest).await;
+        if !complete {
+            return Err(Failure::NoQuorum(1000));
+        }
+        let delivered = self.ask_user(cx, guest).tickets_of(guest, TICKETS_MAX).await?.value;
+        let valid = delivered.into_iter().chain(pending).filter(|record| !record.void && !record.moved);
+        let mut found: Vec<_> = valid.map(|record| (record.event, record.id)).collect();
+        found.sort_unstable();
+        found.dedup();
+        Ok(found)
+    }
+
+    /// Replaces the codes that were mailed to a guest's previous address, once for each correction.
+    async fn reissue_all(&self, cx: Context, guest: &Account) -> BackendResult<()> {
+        let cx = Context { grant: cx.grant.map(|grant| Grant { version: Some(guest.version), ..grant }), ..cx };
+        let writes = self.tickets_of_guest(cx, guest.id).await?.into_iter().map(|(event, ticket)| {
+            let request = new_id::request(b"boxoffice 2026 guest reissue", ticket.0, &guest.email_changes.to_le_bytes());
+            self.reissue(WriteContext { cx, caller: Caller { user: guest.id, role: guest.role }, request }, event, ticket)
+        });
+        let mut failures = futures::future::join_all(writes).await.into_iter().filter_map(Result::err).map(Failure::first);
+        // Some tickets keep their codes, such as those that were used.
+        failures.find(|failure| !matches!(failure, Failure::Rejected(..))).map_or(Ok(()), Err)
+    }
+
+    /// Moves one ticket. Returns false for one that is void or was moved before.
+    async fn hand_over(&self, cx: Context, event: EventId, ticket: TicketId, user: UserId, to: UserId) -> BackendResult<bool> {
+        let request = new_id::request(b"boxoffice 2026 guest hand-over", ticket.0, &to.0.to_le_bytes());
+        let action = TicketAction::HandOver { ticket, user, to };
+        match self.ticket_write(cx, event, request, action).await.map_err(Failure::first) {
+            Ok(applied) => Ok(!applied.replayed),
+            Err(Failure::Rejected(Rejection::NotFound { .. } | Rejection::WrongState { .. }, _)) => Ok(false),
+            Err(failure) => Err(failure),
+        }
+    }
+}
+
+/// The first [`ORDERS_MAX`] of a list, newest first, without the `known` oldest ones.
+fn newest<T>(newest_first: Vec<T>, known: usize) -> impl Iterator<Item = T> {
+    let new = newest_first.len().saturating_sub(known);
+    newest_first.into_iter().take(new.min(ORDERS_MAX))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_new_orders_are_listed_however_many_there_were() {
+        let listed = |orders: usize, known| newest((0..orders).rev().collect(), known).collect::<Vec<_>>();
+        assert_eq!(listed(3, 1), [2, 1]);
+        assert_eq!(listed(203, 200), [202, 201, 200]);
+        assert!(listed(1, 1).is_empty());
+        assert_eq!(listed(500, 0).len(), ORDERS_MAX);
+    }
+}

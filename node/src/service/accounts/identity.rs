@@ -1,0 +1,150 @@
+//! The trait `Identity`, which the API server calls. The work is in the modules below and in `accounts.rs`.
+
+pub use super::devices::AddressLocks;
+pub(super) use super::passwords::done_by_link;
+
+use async_trait::async_trait;
+use boxoffice_api::backend::Freshness;
+use boxoffice_api::backend::*;
+use boxoffice_ledger::catalog::KeyEpoch;
+use boxoffice_ledger::command::{Role, Scopes};
+use boxoffice_ledger::ids::{KeyId, Request, SessionId, UserId};
+use boxoffice_ledger::time::Millis;
+
+use crate::service::{LinkRequest, Service};
+
+#[async_trait]
+impl Identity for Service {
+    async fn register(&self, cx: Context, request: Request, account: NewAccount) -> BackendResult<Written<Account>> {
+        self.register(cx, request, account).await
+    }
+
+    async fn account(&self, cx: Context, user: UserId) -> BackendResult<Read<Account>> {
+        self.account(cx, user).await
+    }
+
+    async fn set_role(&self, write: WriteContext, user: UserId, role: Role) -> BackendResult<Written<Account>> {
+        self.set_role(write, user, role).await
+    }
+
+    async fn log_in(&self, cx: Context, email: &str, password: String, visitor: Visitor) -> BackendResult<OpenedSession> {
+        self.log_in(cx, email, password, visitor).await
+    }
+
+    async fn refresh(&self, cx: Context, token: &str) -> BackendResult<OpenedSession> {
+        self.refresh_session(cx, token).await
+    }
+
+    fn owner_of_device(&self, text: &str) -> Option<UserId> {
+        self.owner_of_device(text).next().map(|(_, named)| named.user)
+    }
+
+    fn new_device(&self, account: &Account, known: Option<&str>) -> String {
+        self.new_device(account.user, account.version, known)
+    }
+
+    fn session_of(&self, token: &str) -> Option<(UserId, SessionId)> {
+        self.session_of(token)
+    }
+
+    async fn sessions(&self, cx: Context, user: UserId) -> BackendResult<Read<Vec<SessionView>>> {
+        self.sessions(cx, user).await
+    }
+
+    async fn end_session(&self, cx: Context, user: UserId, session: SessionId) -> BackendResult<Written<()>> {
+        self.end_session(cx, user, session).await
+    }
+
+    async fn end_sessions(&self, write: WriteContext, device: Option<&str>) -> BackendResult<Written<Option<String>>> {
+        self.end_sessions(write, device).await
+    }
+
+    async fn token_status(&self, cx: Context, grant: &Grant) -> BackendResult<(TokenStatus, Option<bool>)> {
+        self.token_status(Context { freshness: Freshness::Local, ..cx }, grant).await
+    }
+
+    async fn confirmed_token_status(&self, cx: Context, grant: &Grant) -> BackendResult<TokenStatus> {
+        self.confirmed_token_status(cx, grant).await
+    }
+
+    async fn change_password(
+        &self,
+        write: WriteContext,
+        keep: Option<SessionId>,
+        old: String,
+        new: String,
+    ) -> BackendResult<Written<Account>> {
+        self.change_password(write, keep, old, new).await
+    }
+
+    fn request_password_reset(&self, email: String) {
+        for link in [LinkRequest::Tickets(email.clone()), LinkRequest::Password(email)] {
+            if self.mail_soon(link).is_err() {
+                tracing::warn!("too many links waiting to be mailed, one dropped");
+            }
+        }
+    }
+
+    async fn reset_password(&self, cx: Context, request: Request, token: &str, new: String) -> BackendResult<Written<String>> {
+        self.reset_password(cx, request, token, new).await
+    }
+
+    async fn request_email_change(&self, cx: Context, caller: Caller, password: String, email: String) -> BackendResult<()> {
+        self.request_email_change(cx, caller, password, email).await
+    }
+
+    async fn change_email(&self, cx: Context, caller: Option<Caller>, token: &str) -> BackendResult<Account> {
+        self.change_email(cx, caller, token).await
+    }
+
+    async fn undo_email_change(&self, cx: Context, request: Request, token: &str, new: String) -> BackendResult<Written<String>> {
+        self.undo_email_change(cx, request, token, new).await
+    }
+
+    async fn create_key(&self, write: WriteContext, new: NewKey) -> BackendResult<Written<KeyView>> {
+        self.create_key(write, new).await
+    }
+
+    async fn keys(&self, cx: Context, user: UserId) -> BackendResult<Read<Vec<KeyView>>> {
+        self.keys(cx, user).await
+    }
+
+    async fn revoke_key(&self, cx: Context, caller: Caller, key: KeyId) -> BackendResult<Written<()>> {
+        self.revoke_key(cx, caller, key).await
+    }
+
+    async fn key_holder(&self, cx: Context, text: &str) -> BackendResult<Option<(Caller, Scopes)>> {
+        self.key_holder(cx, text).await
+    }
+
+    fn signing_epochs(&self) -> Vec<KeyEpoch> {
+        self.catalog.read().signing_epochs(self.clock())
+    }
+
+    async fn rotate_signing_key(&self, write: WriteContext, overlap: Millis) -> BackendResult<Written<u32>> {
+        self.rotate_signing_key(write, overlap).await
+    }
+
+    async fn claimed(&self, cx: Context) -> BackendResult<bool> {
+        self.claimed(cx).await
+    }
+
+    async fn claim(&self, cx: Context, request: Request, token: &str, account: NewAccount) -> BackendResult<Written<Account>> {
+        self.claim_cluster(cx, request, token, account).await
+    }
+
+    async fn audit(
+        &self,
+        cx: Context,
+        group: Option<u32>,
+        trail: Trail,
+        after: Option<u64>,
+        limit: usize,
+    ) -> BackendResult<Read<AuditPage>> {
+        self.audit(cx, group, trail, after, limit).await
+    }
+
+    async fn note_denied(&self, cx: Context, caller: Caller, what: String, times: u32) {
+        self.note_denied(cx, caller, what, times).await;
+    }
+}

@@ -1,0 +1,64 @@
+//! The staff: who they are, and who manages what.
+
+use async_trait::async_trait;
+use boxoffice_api::backend::{Account, BackendResult, Caller, Context, Failure, Page, Read, Team, WriteContext, Written};
+use boxoffice_ledger::command::Role;
+use boxoffice_ledger::ids::UserId;
+
+use super::users::account_view;
+use crate::new_id;
+use crate::service::catalog::events::{check_role, invalid};
+use crate::service::catalog::venues::page_of;
+use crate::service::{Service, linearizable};
+
+#[async_trait]
+impl Team for Service {
+    async fn staff(&self, cx: Context, caller: Caller, after: Option<UserId>, limit: usize) -> BackendResult<Read<Page<Account>>> {
+        check_role(caller, Role::Admin)?;
+        let mut all: Option<Read<Vec<Account>>> = None;
+        for group in self.counts.user_groups() {
+            let found = self.ask(cx, group).staff().await?;
+            // A response has one revision: that of the first group.
+            let all = all.get_or_insert(Read { value: Vec::new(), revision: found.revision, age_ms: 0 });
+            all.age_ms = all.age_ms.max(found.age_ms);
+            all.value.extend(found.value.iter().map(account_view).filter(|account| after.is_none_or(|after| account.user > after)));
+        }
+        let mut all = all.ok_or(Failure::NotFound("group"))?;
+        all.value.sort_unstable_by_key(|account| account.user);
+        Ok(all.map(|accounts| page_of(accounts, limit, |account| account.user.to_string())))
+    }
+
+    async fn set_staff_role(&self, write: WriteContext, email: &str, role: Role) -> BackendResult<Written<Account>> {
+        check_role(write.caller, Role::Admin)?;
+        let Some(account) = self.account_at(write.cx, email).await?.filter(|account| account.role != Role::Guest) else {
+            return Err(if self.has_guest_at(write.cx, email).await? {
+                invalid("/email", "guest", "has only bought as a guest: ask your colleague to create an account and confirm the address")
+            } else {
+                invalid("/email", "no_account", "has no account: check the spelling, or ask your colleague to create an account first")
+            });
+        };
+        // Anybody can register with a colleague's address. Taking access away is safe in any case.
+        if role > account.role && !account.email_confirmed {
+            return Err(invalid("/email", "unconfirmed", "is not confirmed: ask your colleague to log in and confirm it, then try again"));
+        }
+        self.set_role(write, account.id, role).await
+    }
+
+    fn is_single_organiser(&self) -> bool {
+        self.single_organiser
+    }
+}
+
+impl Service {
+    /// Whether the caller manages an event, a venue or a performer with this owner; `None` = it belongs to the operators. Operators manage
+    /// everything. Coordinators manage what they own, and with `single_organiser` everything else too.
+    pub fn manages(&self, caller: Caller, owner: Option<UserId>) -> bool {
+        caller.role >= Role::Operator || (caller.role >= Role::Coordinator && (self.single_organiser || owner == Some(caller.user)))
+    }
+
+    /// Whether a guest has bought tickets with this address.
+    async fn has_guest_at(&self, cx: Context, email: &str) -> BackendResult<bool> {
+        let group = self.user_slot_group(new_id::slot_of_email(email));
+        Ok(!self.ask(linearizable(cx), group).guests_at(email.into(), 1).await?.value.is_empty())
+    }
+}

@@ -1,0 +1,181 @@
+//! Accounts: registration, look-up by address, passwords and roles.
+
+use boxoffice_api::auth::password;
+use boxoffice_api::backend::{self, BackendResult, Caller, Context, Failure, Freshness, NewAccount, Read, WriteContext, Written};
+use boxoffice_ledger::accounts::{Account, AccountLedger, EmailChange, EmailStep, FormerAddress};
+use boxoffice_ledger::command::{AccountCommand, EmailCommand, Role};
+use boxoffice_ledger::ids::{Request, UserId};
+use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
+use boxoffice_ledger::time::Now;
+
+use crate::accounts::passwords::Busy;
+use crate::new_id;
+use crate::service::catalog::events::check_role;
+use crate::service::{Applied, Service, audited, linearizable, refused, some};
+
+impl From<Busy> for Failure {
+    fn from(_: Busy) -> Self {
+        Self::Overloaded(1000)
+    }
+}
+
+/// The parts of an account that callers see.
+pub fn account_view(account: &Account) -> backend::Account {
+    let (email, name) = (account.email.to_string(), account.name.clone());
+    backend::Account { user: account.id, email, name, role: account.role, version: account.version }
+}
+
+impl Service {
+    /// Writes a command to the group of an account.
+    pub async fn write_account(&self, cx: Context, user: UserId, command: &AccountCommand) -> BackendResult<Applied<AccountOutcome>> {
+        self.write::<AccountLedger>(cx, self.user_group(user), command).await
+    }
+
+    /// Registers a customer.
+    pub async fn register(&self, cx: Context, request: Request, new: NewAccount) -> BackendResult<Written<backend::Account>> {
+        let slot = new_id::slot_of_email(&new.email);
+        let user = UserId::new(new_id::now_ms(), slot, new_id::entropy());
+        // Hash the password even if the address is taken, so that the response time does not reveal it.
+        let password_hash = self.passwords.hash(new.password).await?;
+        let (email, name) = (new.email, new.name);
+        let role = Role::Customer;
+        let command = AccountCommand::Register { request, user, email: email.clone(), name: name.clone(), password_hash, role };
+        let mut applied = self.write_account(cx, user, &command).await?;
+        let taken = |applied: &Applied<AccountOutcome>| applied.outcome == AccountOutcome::Rejected(Rejection::EmailTaken);
+        if taken(&applied) && self.free_if_stale(cx, &email).await? {
+            // The rejection is stored under the request's id, so retry with an id derived from it.
+            let request = derived_request(request);
+            let command = with_request(command, request);
+            applied = self.write_account(cx, user, &command).await?;
+        }
+        match &applied.outcome {
+            AccountOutcome::Registered { user } => Ok(applied.written(backend::Account { user: *user, email, name, role, version: 0 })),
+            AccountOutcome::Rejected(rejection) => refused(rejection.clone(), applied.revision, applied.replayed),
+            _ => Err(Failure::Unknown),
+        }
+    }
+
+    /// The account that has an address now, confirmed by a quorum. Its group is that of the address, or another one if it changed to the
+    /// address later.
+    pub async fn account_at(&self, cx: Context, email: &str) -> BackendResult<Option<Account>> {
+        let group = self.user_slot_group(new_id::slot_of_email(email));
+        let (account, pointer) = self.ask(linearizable(cx), group).address(email.into()).await?.value;
+        let Some(pointer) = pointer.filter(|_| account.is_none()) else { return Ok(account) };
+        let account = self.account_now(cx, pointer.user).await?;
+        Ok(account.filter(|account| *account.email == *email))
+    }
+
+    /// An account, confirmed by a quorum.
+    pub async fn account_now(&self, cx: Context, user: UserId) -> BackendResult<Option<Account>> {
+        Ok(self.ask_user(linearizable(cx), user).account(user).await?.value.0)
+    }
+
+    /// Like [`Service::find`], for a part of an account in any shard. `look` also gets the times of its group.
+    pub async fn find_in_account<T>(
+        &self,
+        cx: Context,
+        user: UserId,
+        look: impl Fn(Account, Now) -> Option<T>,
+    ) -> BackendResult<Option<Read<T>>> {
+        let look = |(account, now): (Option<Account>, Now)| look(account?, now);
+        let found = some(self.ask_user(cx, user).account(user).await?.map(look));
+        if found.is_some() || cx.freshness == Freshness::Linearizable {
+            return Ok(found);
+        }
+        Ok(some(self.ask_user(linearizable(cx), user).account(user).await?.map(look)))
+    }
+
+    /// The caller's own account, if the password is right. An attacker with a stolen session may be guessing. Wrong passwords are counted
+    /// per session and apart from log-ins, so that they never lock the owner out.
+    pub async fn own_account(&self, cx: Context, caller: Caller, password: String) -> BackendResult<Account> {
+        let account = self.account_now(cx, caller.user).await?;
+        let name = match cx.grant.and_then(|grant| grant.session) {
+            Some(session) => format!("{session}@session"),
+            None => format!("{}@session", caller.user),
+        };
+        self.check_password_throttled(cx, self.user_group(caller.user), &name, account, password).await
+    }
+
+    /// The hash of a new password for an account, unless the password is easy to guess for somebody who knows its name and addresses.
+    pub async fn hash_new_password(&self, account: &Account, new: String) -> BackendResult<String> {
+        let former = account.former_addresses.iter().map(|former| &*former.email);
+        let personal: Vec<&str> = former.chain([account.name.as_str(), &*account.email]).collect();
+        match password::problem(&new, &personal) {
+            Some(problem) => Err(Failure::Invalid(vec![problem])),
+            None => Ok(self.passwords.hash(new).await?),
+        }
+    }
+
+    /// The account, if the password is right. Without an account, the refusal takes as long.
+    pub async fn with_password(&self, account: Option<Account>, password: String) -> BackendResult<Account> {
+        let hash = account.as_ref().map(|account| account.password_hash.clone());
+        let fits = self.passwords.verify(password, hash).await?;
+        account.filter(|_| fits).ok_or(Failure::BadCredentials)
+    }
+
+    pub async fn account(&self, cx: Context, user: UserId) -> BackendResult<Read<backend::Account>> {
+        self.find_in_account(cx, user, |account, _| Some(account_view(&account))).await?.ok_or(Failure::NotFound("user"))
+    }
+
+    /// Sets the role of an account.
+    pub async fn set_role(&self, write: WriteContext, user: UserId, role: Role) -> BackendResult<Written<backend::Account>> {
+        let WriteContext { cx, caller, request } = write;
+        check_role(caller, Role::Admin)?;
+        if role == Role::Admin && !self.claimed(cx).await? {
+            self.end_claim(WriteContext { request: derived_request(request), ..write }).await?;
+        }
+        let command = AccountCommand::SetRole { request, user, role, actor: caller.user };
+        let applied = self.write_account(cx, user, &AccountCommand::Audited(audited(cx, caller, command))).await?;
+        match applied.outcome {
+            AccountOutcome::Rejected(Rejection::VersionMismatch { .. }) => return Err(Failure::LoggedOut),
+            AccountOutcome::Rejected(rejection) => return refused(rejection, applied.revision, applied.replayed),
+            _ => {}
+        }
+        let fresh = Context { freshness: Freshness::AtLeast(applied.revision), ..cx };
+        let account = self.account(fresh, user).await?.value;
+        Ok(applied.written(backend::Account { role, ..account }))
+    }
+
+    /// Releases an address that points to an account which no longer needs it: its change can no longer be undone, or a very late command
+    /// left the pointer behind. Returns whether it makes sense to try the address again.
+    pub async fn free_if_stale(&self, cx: Context, email: &str) -> BackendResult<bool> {
+        let group = self.user_slot_group(new_id::slot_of_email(email));
+        let Some(pointer) = self.ask(linearizable(cx), group).address(email.into()).await?.value.1 else { return Ok(false) };
+        let mut account = self.account_now(cx, pointer.user).await?;
+        let is_expired = |former: &FormerAddress| *former.email == *email && former.until <= self.clock();
+        if account.as_ref().is_some_and(|account| account.former_addresses.iter().any(is_expired)) {
+            // The account's group decides, so that an undo at the last moment cannot get an address that was released.
+            self.write_account(cx, pointer.user, &AccountCommand::Email { user: pointer.user, command: EmailCommand::Expire }).await?;
+            account = self.account_now(cx, pointer.user).await?;
+        }
+        let reserves = |change: &EmailChange| change.step == EmailStep::Reserving && *change.email == *email;
+        // A guest has a pointer only while they register an account with the address.
+        let wanted = |account: &Account| {
+            *account.email == *email
+                || account.email_change.as_ref().is_some_and(reserves)
+                || account.former_addresses.iter().any(|former| *former.email == *email)
+        };
+        if account.as_ref().is_some_and(wanted) {
+            return Ok(false);
+        }
+        let command = EmailCommand::Release { email: email.into(), change: pointer.change };
+        self.write::<AccountLedger>(cx, group, &AccountCommand::Email { user: pointer.user, command }).await?;
+        Ok(true)
+    }
+}
+
+/// A request that is part of another one. Its id is derived from the other's.
+pub fn derived_request(request: Request) -> Request {
+    let mut id = [0; 16];
+    id.copy_from_slice(&blake3::hash(&request.id.0.to_le_bytes()).as_bytes()[..16]);
+    Request { id: boxoffice_ledger::ids::RequestId(u128::from_le_bytes(id)), ..request }
+}
+
+fn with_request(command: AccountCommand, new: Request) -> AccountCommand {
+    match command {
+        AccountCommand::Register { user, email, name, password_hash, role, .. } => {
+            AccountCommand::Register { request: new, user, email, name, password_hash, role }
+        }
+        other => other,
+    }
+}

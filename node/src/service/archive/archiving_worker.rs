@@ -1,0 +1,78 @@
+//! Archives the events of a group when they are due, and brings back those that have a new date. Runs on the group's leader.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use boxoffice_api::backend::{Context, Failure};
+use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_ledger::ids::EventId;
+
+use crate::service::Service;
+use crate::service::workers::{PAUSE, context, leads};
+
+const EVERY: Duration = Duration::from_secs(10);
+/// All stubs are compared with the catalog in every sixth round. The request that changes a date usually brings its event back itself.
+const ROUNDS_PER_COMPARISON: u32 = 6;
+/// The time for one event.
+const TIMEOUT: Duration = Duration::from_secs(60);
+/// A group that commits more entries than this in a [`PAUSE`] is busy, and archiving waits.
+const BUSY_ENTRIES: u64 = 50;
+
+pub async fn run(service: Arc<Service>, group: GroupId) {
+    for round in 0_u32.. {
+        tokio::time::sleep(EVERY).await;
+        if leads(&service, group) {
+            recall_wanted(&service, group, round.is_multiple_of(ROUNDS_PER_COMPARISON)).await;
+            archive_due(&service, group).await;
+        }
+    }
+}
+
+/// Completes the recalls that a request has begun. With `compare`, also recalls the events with a new date.
+async fn recall_wanted(service: &Service, group: GroupId, compare: bool) {
+    let Some(stubs) = service.events.get(&group).map(|seats| seats.read().stubs().clone()) else { return };
+    let mut wanted: Vec<EventId> = stubs.recalls().collect();
+    if compare {
+        wanted.extend(stubs.all().filter(|stub| service.is_running_again(stub)).map(|stub| stub.event));
+    }
+    for event in wanted {
+        if let Err(failure) = service.recall(long_context(), event).await {
+            service.archive.count_failure();
+            tracing::warn!(%event, ?failure, "failed to recall an archived event, retrying");
+        }
+    }
+}
+
+async fn archive_due(service: &Service, group: GroupId) {
+    for event in service.due_for_archive(group) {
+        wait_until_quiet(service, group).await;
+        if !leads(service, group) {
+            return;
+        }
+        match service.archive_event(long_context(), event).await {
+            Ok(_) => {}
+            Err(Failure::Rejected(rejection, _)) => tracing::debug!(%event, ?rejection, "event not archived yet"),
+            Err(failure) => {
+                service.archive.count_failure();
+                tracing::warn!(%event, ?failure, "failed to archive an event, retrying");
+                // Usually a node is down or full, and the next event would fail too.
+                tokio::time::sleep(EVERY).await;
+            }
+        }
+    }
+}
+
+async fn wait_until_quiet(service: &Service, group: GroupId) {
+    let Some(group) = service.groups.get(&group) else { return };
+    loop {
+        let before = group.applied();
+        tokio::time::sleep(PAUSE).await;
+        if group.applied().saturating_sub(before) <= BUSY_ENTRIES {
+            return;
+        }
+    }
+}
+
+fn long_context() -> Context {
+    Context { deadline: Instant::now() + TIMEOUT, ..context() }
+}

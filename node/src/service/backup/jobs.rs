@@ -1,0 +1,185 @@
+//! Requests for backups, and their status. A worker on the leader of the catalog makes the backups.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use boxoffice_api::backend::{
+    BackendResult, BackupStatus, BackupView, Backups, Context, Failure, Measure, Read, RecoveryView, Sample, WriteContext, Written,
+};
+use boxoffice_api::wire::{Rfc3339, Text};
+use boxoffice_cluster_config::backup::Backup;
+use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_ledger::catalog::CatalogLedger;
+use boxoffice_ledger::command::{CatalogCommand, Role};
+use boxoffice_ledger::ids::BackupId;
+use boxoffice_ledger::model::backup::BackupCommand;
+use boxoffice_ledger::outcome::CatalogOutcome;
+use boxoffice_ledger::time::Timestamp;
+
+use super::after_restore::Selling;
+use crate::backup::chain::{ClusterInfo, Cut, GroupHistory, Source};
+use crate::backup::location::default_dir;
+use crate::backup::status::{Running, SharedStatus};
+use crate::backup::target::fresh_id;
+use crate::service::catalog::events::check_role;
+use crate::service::shards::RemoteHistory;
+use crate::service::{Service, audited, context_of_system, linearizable, refused};
+
+/// Settings and status of this node's backups.
+pub struct BackupJobs {
+    pub config: Backup,
+    /// The node's data directory.
+    pub data_dir: PathBuf,
+    pub standing: Arc<SharedStatus>,
+    /// Fingerprint of the cluster's secret.
+    secret: [u8; 32],
+    pub(super) selling: Selling,
+}
+
+impl BackupJobs {
+    pub fn new(config: Backup, data_dir: PathBuf, secret: &[u8; 32]) -> Self {
+        Self {
+            config,
+            data_dir,
+            standing: Arc::default(),
+            secret: crate::process::secret::fingerprint(secret),
+            selling: Selling::default(),
+        }
+    }
+
+    fn target(&self) -> String {
+        match (&self.config.s3, &self.config.dir) {
+            (Some(bucket), _) => format!("bucket {}", bucket.bucket),
+            (None, Some(dir)) => dir.display().to_string(),
+            (None, None) => default_dir(&self.data_dir).display().to_string(),
+        }
+    }
+
+    fn is_own_disk(&self) -> bool {
+        self.config.s3.is_none() && self.config.dir.is_none()
+    }
+}
+
+#[async_trait]
+impl Backups for Service {
+    async fn request_backup(&self, write: WriteContext) -> BackendResult<Written<BackupId>> {
+        let WriteContext { cx, caller, request } = write;
+        check_role(caller, Role::Operator)?;
+        let command = CatalogCommand::BackupStatus(BackupCommand::Ask { request, backup: self.next_backup_id() });
+        let command = CatalogCommand::Audited(audited(cx, caller, command));
+        let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
+        match applied.outcome {
+            CatalogOutcome::Stored { id, .. } => {
+                tracing::info!(user = %caller.user, backup = %BackupId(id), "backup requested");
+                Ok(applied.written(BackupId(id)))
+            }
+            CatalogOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
+            CatalogOutcome::Done => Err(Failure::Unknown),
+        }
+    }
+
+    async fn backups(&self, cx: Context) -> BackendResult<Read<BackupStatus>> {
+        let Read { value: backup_status, revision, age_ms } =
+            self.read(cx, &self.catalog, |catalog| catalog.backup_status().clone()).await?;
+        let (config, now) = (&self.backups.config, self.backups.standing.now());
+        let every_us = u64::from(config.every_hours) * 3_600_000_000;
+        let last_at = backup_status.last.as_ref().map(|last| last.began_at);
+        let value = BackupStatus {
+            enabled: config.enabled,
+            target: self.backups.target(),
+            on_own_disk: self.backups.is_own_disk() || now.is_dir_on_own_disk,
+            encrypted: config.key_file.is_some(),
+            every_hours: config.every_hours,
+            ship_seconds: config.ship_seconds,
+            keep: config.keep,
+            next_at: last_at.filter(|_| config.enabled).map(|at| Rfc3339(Timestamp(at.0.saturating_add(every_us)))),
+            asked: backup_status.asked.map(Text),
+            running: now.running.map(run_of),
+            last: backup_status.last.map(BackupView::ended),
+            failed: backup_status.failed.map(BackupView::ended),
+            shipped_until: now.chain.map(|_| Rfc3339(Timestamp(now.until_us))),
+            failure: now.dir_failure.or(now.failure),
+            recovery: backup_status.recovery.map(RecoveryView::new),
+        };
+        Ok(Read { value, revision, age_ms })
+    }
+
+    async fn backup(&self, cx: Context, backup: BackupId) -> BackendResult<Read<BackupView>> {
+        let Read { value: backup_status, revision, age_ms } =
+            self.read(cx, &self.catalog, |catalog| catalog.backup_status().clone()).await?;
+        let running = self.backups.standing.now().running.filter(|running| running.backup == backup).map(run_of);
+        let ended = || backup_status.last.into_iter().chain(backup_status.failed).find(|note| note.backup == backup).map(BackupView::ended);
+        let was_asked = || backup_status.asked.filter(|id| *id == backup).map(BackupView::asked);
+        let value = running.or_else(was_asked).or_else(ended).ok_or(Failure::NotFound("backup"))?;
+        Ok(Read { value, revision, age_ms })
+    }
+}
+
+fn run_of(running: Running) -> BackupView {
+    BackupView::running(running.backup, running.groups_done, running.groups, running.bytes)
+}
+
+impl Service {
+    /// The cluster whose backups this node makes, as far as its groups know.
+    ///
+    /// # Errors
+    /// When this node belongs to no cluster.
+    pub fn about_backups(&self) -> anyhow::Result<ClusterInfo> {
+        let (cluster_id, secret) = (self.check_bootstrapped().map_err(anyhow::Error::msg)?, self.backups.secret.to_vec());
+        let incarnation = self.groups.get(&CATALOG).map_or(0, boxoffice_raft::group::Group::incarnation);
+        Ok(ClusterInfo { cluster: self.cluster.clone(), cluster_id, secret, incarnation, counts: self.counts })
+    }
+
+    /// The id of the next backup. It sorts after the last one, even if clocks were ahead at that time.
+    pub fn next_backup_id(&self) -> BackupId {
+        let last_ms = self.catalog.read().backup_status().last.as_ref().map_or(0, |last| last.backup.made_at_ms());
+        fresh_id(self.clock().as_millis().max(last_ms + 1))
+    }
+
+    /// The history of all groups up to now. It has everything that was acknowledged before the call.
+    ///
+    /// # Errors
+    /// When a group has no quorum.
+    pub async fn cut_for_backup(self: &Arc<Self>) -> anyhow::Result<Cut> {
+        let (until_us, cx) = (self.clock().0, linearizable(context_of_system()));
+        let mut groups = BTreeMap::new();
+        for group in self.counts.all() {
+            if boxoffice_raft::testing::planted::has("backup-without-group") && !self.has_group(group) {
+                continue;
+            }
+            let end = self.ask(cx, group).digest().await.map_err(|_| anyhow::anyhow!("{group} has no quorum"))?;
+            let history: Arc<dyn Source> = match self.groups.get(&group) {
+                Some(own) => Arc::new(own.history()),
+                None => Arc::new(RemoteHistory { service: Arc::clone(self), end: end.revision }),
+            };
+            groups.insert(group, GroupHistory { history, end: end.revision.index, digest: end.value.map(u128::from_le_bytes) });
+        }
+        Ok(Cut { until_us, read_us: self.clock().0, groups })
+    }
+
+    /// The metrics of backups.
+    pub fn of_backups(&self) -> Vec<Measure> {
+        let now = self.backups.standing.now();
+        let last = self.catalog.read().backup_status().last.clone();
+        let since = |at_us: u64| self.clock().0.saturating_sub(at_us) as f64 / 1e6;
+        // No sample while there is no value.
+        let known = |name, help, value: Option<f64>| {
+            Measure::gauges(name, help, value.map(|value| Sample { labels: Vec::new(), value }).into_iter().collect())
+        };
+        let added = now.chain.is_some();
+        vec![
+            Measure::counter("backup_failures", "Full backups and rounds that failed on this node", now.failures),
+            Measure::gauge("backup_exists", "1 if a complete full backup exists", f64::from(u8::from(last.is_some()))),
+            Measure::gauge("backup_seconds", "Duration of this node's last full backup", now.took_ms as f64 / 1e3),
+            known("backup_age_seconds", "Age of the last complete full backup", last.map(|last| since(last.began_at.0))),
+            known("backup_bytes", "Size of the backup that this node writes to", added.then_some(now.bytes as f64)),
+            known(
+                "backup_lag_seconds",
+                "How much recent history the backup lacks, on the node that writes it",
+                now.lacks_from_us().map(since),
+            ),
+        ]
+    }
+}

@@ -1,0 +1,443 @@
+//! Makes full backups when they are due or requested, and extends the newest one with later log entries. This runs on the leader of the
+//! catalog, which reads the groups of other shards from their holders. A slow or unreachable target delays nothing else: the backup falls
+//! behind, and an error is logged.
+//!
+//! After each round the catalog records how far the backup is, and every node keeps its log from there on.
+
+use std::collections::{BTreeMap, HashSet};
+use std::convert::Infallible;
+use std::io::ErrorKind;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use boxoffice_api::backend::Context;
+use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_ledger::catalog::CatalogLedger;
+use boxoffice_ledger::command::CatalogCommand;
+use boxoffice_ledger::ids::{BackupId, EventId, MediaHash};
+use boxoffice_ledger::model::backup::{BackupCommand, BackupNote, BackupStatus, FAILURE_BYTES_MAX};
+use boxoffice_ledger::model::queue::unpack;
+use boxoffice_ledger::seats::ListedFile;
+use boxoffice_ledger::time::Timestamp;
+use boxoffice_raft::time::stamp::is_ahead;
+use futures::FutureExt;
+
+use crate::backup::archive::StoredFiles;
+use crate::backup::chain::{Chain, Cut, Reading};
+use crate::backup::format::name;
+use crate::backup::reading;
+use crate::backup::restore::format_time;
+use crate::backup::target::Target;
+use crate::backup::{self, chain, disk, lists, location, media};
+use crate::service::workers::{context, leads_catalog, write};
+use crate::service::{Service, blocking_messages, clip, linearizable};
+
+/// How often to check whether something is due.
+const LOOK: Duration = Duration::from_millis(500);
+/// How long a new leader waits at most before its first round, so that a very short leadership makes no backup.
+const SETTLED: Duration = Duration::from_secs(5);
+/// Pause after a failure.
+const RETRY: Duration = Duration::from_secs(30);
+/// Attempts to add a join list, and the pause between them.
+const LIST_TRIES: u32 = 5;
+const LIST_PAUSE: Duration = Duration::from_secs(5);
+
+/// How long another shard may take to send an archive file.
+const FILE_TIME: Duration = Duration::from_secs(60);
+
+/// State of the worker while this node leads.
+#[derive(Default)]
+struct LeaderState {
+    target: Option<Target>,
+    chain: Option<Chain>,
+    /// Whether it has looked for an existing backup to extend.
+    has_looked: bool,
+    /// The existing backup cannot be extended, so a full one is needed.
+    is_broken: bool,
+    images: HashSet<MediaHash>,
+    archive_files: ArchiveFiles,
+    /// The full backup that is being made.
+    making: Option<BackupId>,
+    next: Option<Instant>,
+}
+
+/// The archive files in the target, and those that each group has listed.
+#[derive(Default)]
+struct ArchiveFiles {
+    stored: StoredFiles,
+    listed: BTreeMap<GroupId, Vec<ListedFile>>,
+}
+
+pub async fn run(service: Arc<Service>) {
+    warn_of_own_disk(&service);
+    tokio::join!(watch_dir(&service), lead(Arc::clone(&service)));
+}
+
+/// Checks the configured directory on every node, so that a missing disk is reported before this node has to make the backups.
+async fn watch_dir(service: &Service) {
+    let jobs = &service.backups;
+    let Some(dir) = jobs.config.dir.as_ref().filter(|_| jobs.config.enabled) else { return };
+    loop {
+        tokio::time::sleep(LOOK).await;
+        let Some(cluster_id) = service.cluster_id() else { continue };
+        let paths = (dir.clone(), jobs.data_dir.clone());
+        let look = move || disk::claim(&paths.0, &paths.1, cluster_id).map(|()| disk::is_own(&paths.0, &paths.1));
+        let Ok(found) = tokio::task::spawn_blocking(look).await else { continue };
+        let (is_own, failure) = (matches!(found, Ok(true)), found.err().map(|error| format!("{error:#}")));
+        let before = jobs.standing.now();
+        if let Some(error) = failure.as_ref().filter(|_| before.dir_failure.is_none()) {
+            tracing::error!(error, "backup directory not usable");
+        }
+        if is_own && !before.is_dir_on_own_disk {
+            tracing::warn!(dir = %dir.display(), "backups are on this node's own disk and would be lost with it: mount another");
+        }
+        jobs.standing.change(|now| (now.dir_failure, now.is_dir_on_own_disk) = (failure, is_own));
+    }
+}
+
+/// Makes and extends backups whenever this node leads the catalog.
+async fn lead(service: Arc<Service>) {
+    let mut duty = LeaderState::default();
+    loop {
+        tokio::time::sleep(LOOK).await;
+        keep_log(&service);
+        if !leads_catalog(&service) {
+            if duty.next.is_some() {
+                reset_status(&service);
+                duty = LeaderState::default();
+            }
+            continue;
+        }
+        let asked = service.catalog.read().backup_status().asked;
+        if duty.next.is_none() && service.backups.config.enabled {
+            service.backups.standing.change(|now| now.since_us = Some(service.clock().0));
+        }
+        let ship_after = ship_after(&service);
+        let due_at = *duty.next.get_or_insert_with(|| Instant::now() + ship_after.min(SETTLED));
+        if asked.is_none() && (!service.backups.config.enabled || Instant::now() < due_at) {
+            continue;
+        }
+        let begun = Instant::now();
+        let done = duty.round(&service, asked).await;
+        duty.next = Some(match &done {
+            Ok(()) => begun + ship_after,
+            Err(error) => {
+                duty.record_failure(&service, asked, error).await;
+                Instant::now() + RETRY.min(ship_after)
+            }
+        });
+        if !service.backups.config.enabled {
+            // This backup was requested. With backups disabled it is not extended.
+            reset_status(&service);
+            duty.chain = None;
+        }
+    }
+}
+
+/// Time between two rounds: half of what is configured, so that the configured time holds even if a round is slow or the leader changes.
+fn ship_after(service: &Service) -> Duration {
+    Duration::from_secs(service.backups.config.ship_seconds.into()) / 2
+}
+
+/// By default, backups are on the same disk as the data and would be lost with it. Operators must know that.
+fn warn_of_own_disk(service: &Service) {
+    let config = &service.backups.config;
+    if config.enabled && config.dir.is_none() && config.s3.is_none() {
+        tracing::warn!(
+            dir = %location::default_dir(&service.backups.data_dir).display(),
+            "backups are written to this node's own disk and would be lost with it: set backup.dir or [backup.s3] to another location"
+        );
+    }
+}
+
+/// Keeps the log entries that the backup does not have yet. Every node does this.
+fn keep_log(service: &Service) {
+    if service.backups.config.enabled {
+        backup::keep_log(service.groups.values(), service.catalog.read().backup_status());
+    } else {
+        service.groups.values().for_each(|group| group.keep_entries_after(None));
+    }
+}
+
+/// Resets the status when this node stops making backups.
+fn reset_status(service: &Service) {
+    service.backups.standing.change(|now| (now.since_us, now.chain, now.running, now.failure) = (None, None, None, None));
+}
+
+impl LeaderState {
+    async fn round(&mut self, service: &Arc<Service>, asked: Option<BackupId>) -> anyhow::Result<()> {
+        if self.target.is_none() {
+            let (config, data_dir) = (service.backups.config.clone(), service.backups.data_dir.clone());
+            let cluster_id = service.about_backups()?.cluster_id;
+            self.target = Some(tokio::task::spawn_blocking(move || location::open_own(&config, &data_dir, cluster_id)).await??);
+        }
+        if let (Some(target), Some(chain)) = (&self.target, &self.chain) {
+            // Without its manifest, a backup cannot be restored, however many rounds are added.
+            let is_there = target.has(&name::manifest(chain.backup)).await?;
+            anyhow::ensure!(is_there, "{} has disappeared from {}", chain.backup, target.location());
+        }
+        if self.chain.is_none() && !self.has_looked {
+            self.find_resumable(service).await?;
+        }
+        let every_us = u64::from(service.backups.config.every_hours) * 3_600_000_000;
+        let is_outdated = self.chain.as_ref().is_none_or(|chain| chain.is_outdated(service.clock().0, every_us));
+        if asked.is_some() || self.is_broken || is_outdated {
+            return self.make(service, asked).await;
+        }
+        self.add(service).await
+    }
+
+    /// Looks for an existing backup that this node can extend.
+    async fn find_resumable(&mut self, service: &Service) -> anyhow::Result<()> {
+        let Some(target) = &self.target else { return Ok(()) };
+        if let Some(newest) = reading::list(target).await?.pop() {
+            match newest.stored {
+                Ok(stored) => {
+                    self.chain = Chain::resume(target, &service.about_backups()?, &stored, service.backups.config.mib_per_second).await?
+                }
+                Err(error) => tracing::error!(backup = %newest.backup, %error, "newest backup unreadable, making another"),
+            }
+        }
+        self.has_looked = true;
+        publish_progress(service, self.chain.as_ref());
+        Ok(())
+    }
+
+    /// Records in the catalog how far the backup is.
+    async fn publish(&self, service: &Service) {
+        publish_progress(service, self.chain.as_ref());
+        let Some(chain) = self.chain.as_ref().filter(|_| service.backups.config.enabled) else { return };
+        let ends = chain.ends();
+        let news = |known: &BackupStatus| ends.iter().map(|&(group, end)| end.saturating_sub(known.shipped(group))).sum::<u64>();
+        // The last record of this kind is itself one new entry. Ignore it, so that a quiet cluster stays quiet.
+        if news(service.catalog.read().backup_status()) <= 1 {
+            return;
+        }
+        let shipped = CatalogCommand::BackupStatus(BackupCommand::Shipped(ends));
+        if write::<CatalogLedger>(service, CATALOG, &shipped).await.is_err() {
+            tracing::warn!("failed to report the backup's position; all nodes keep more of the log");
+        }
+    }
+
+    async fn make(&mut self, service: &Arc<Service>, asked: Option<BackupId>) -> anyhow::Result<()> {
+        let Some(target) = &self.target else { return Ok(()) };
+        let (begun, began_at) = (Instant::now(), service.clock());
+        let backup = match asked {
+            Some(backup) => backup,
+            None => target.next_id(service.next_backup_id().made_at_ms()).await?,
+        };
+        self.making = Some(backup);
+        self.try_make(service, backup).await?;
+        self.making = None;
+        let took = begun.elapsed();
+        service.backups.standing.change(|now| {
+            (now.running, now.failure) = (None, None);
+            now.took_ms = u64::try_from(took.as_millis()).unwrap_or(u64::MAX);
+        });
+        let (bytes, until) = self.chain.as_ref().map_or((0, 0), |chain| (chain.bytes(), chain.until_us()));
+        tracing::info!(%backup, bytes, until = format_time(until), ?took, "full backup completed");
+        let (node, ended_at, until) = (service.node.0, service.clock(), Timestamp(until));
+        record_result(service, BackupNote { backup, began_at, ended_at, node, bytes, until, failure: String::new() }).await;
+        Ok(())
+    }
+
+    async fn try_make(&mut self, service: &Arc<Service>, backup: BackupId) -> anyhow::Result<()> {
+        let Some(target) = &self.target else { return Ok(()) };
+        let previous = self.chain.take().filter(|chain| !is_ahead(chain.until_us(), service.clock().0));
+        // Delete what an interrupted attempt has left.
+        target.remove(backup).await?;
+        // Keep the whole log until the backup is complete, so that it has the entries after each snapshot.
+        service.groups.values().for_each(|group| group.keep_entries_after(Some(0)));
+        if service.counts.all().any(|group| !service.has_group(group)) {
+            let nothing = CatalogCommand::BackupStatus(BackupCommand::Shipped(Vec::new()));
+            write::<CatalogLedger>(service, CATALOG, &nothing).await.map_err(|_| anyhow::anyhow!("the catalog has no quorum"))?;
+        }
+        let cut = service.cut_for_backup().await?;
+        let config = &service.backups.config;
+        let reading = Reading { standing: Arc::clone(&service.backups.standing), mib_per_second: config.mib_per_second };
+        let about = service.about_backups()?;
+        let begin = async { anyhow::Ok((chain::begin(target, &about, backup, &cut, &reading).await?, StoredFiles::intact(target).await?)) };
+        let (begun, intact) = tokio::select! {
+            begun = begin => begun?,
+            never = extend(service, target, previous, &mut self.archive_files) => match never {},
+        };
+        self.archive_files.stored = intact;
+        let missing = add_lists(service, target, backup).await?;
+        let made = begun.complete(target, &cut_with_files(service, target, &mut self.archive_files).await?).await?;
+        add_images(service, target, &mut self.images).await?;
+        (self.chain, self.is_broken, self.has_looked) = (Some(made), false, true);
+        self.publish(service).await;
+        if let Some(event) = missing {
+            anyhow::bail!("the backup lacks the join list of {event}, so older backups are kept; create another one");
+        }
+        forget_old(target, backup, config.keep as usize).await
+    }
+
+    async fn add(&mut self, service: &Arc<Service>) -> anyhow::Result<()> {
+        let (Some(target), Some(chain)) = (&self.target, &mut self.chain) else { return Ok(()) };
+        let cut = cut_with_files(service, target, &mut self.archive_files).await?;
+        chain.add(target, &cut).await?;
+        self.publish(service).await;
+        add_images(service, target, &mut self.images).await?;
+        service.backups.standing.change(|now| now.failure = None);
+        Ok(())
+    }
+
+    /// Records a failure, and decides how the next round continues.
+    async fn record_failure(&mut self, service: &Service, asked: Option<BackupId>, error: &anyhow::Error) {
+        let is_gone =
+            error.chain().filter_map(|cause| cause.downcast_ref::<std::io::Error>()).any(|cause| cause.kind() == ErrorKind::NotFound);
+        if is_gone && self.chain.is_some() {
+            self.is_broken = true;
+            tracing::error!("log no longer reaches back to the newest backup, making a full backup");
+        }
+        // The next round reads from the target how far the backup is, and which images it has. It may be another disk by then.
+        (self.target, self.chain, self.has_looked) = (None, None, self.is_broken);
+        (self.images, self.archive_files) = Default::default();
+        tracing::error!("backup failed: {error:#}");
+        service.backups.standing.change(|now| {
+            now.running = None;
+            now.failures += 1;
+            now.failure = Some(format!("{error:#}"));
+        });
+        if let Some(backup) = self.making.take().or(asked) {
+            let (began_at, failure) =
+                (Timestamp(backup.made_at_ms() * 1000).min(service.clock()), clip(&format!("{error:#}"), FAILURE_BYTES_MAX));
+            let (node, ended_at, until) = (service.node.0, service.clock(), Timestamp(0));
+            record_result(service, BackupNote { backup, began_at, ended_at, node, bytes: 0, until, failure }).await;
+        }
+    }
+}
+
+/// Extends the previous backup for as long as the next one is not complete, so that no more than the configured time can be lost.
+async fn extend(service: &Arc<Service>, target: &Target, previous: Option<Chain>, files: &mut ArchiveFiles) -> Infallible {
+    if let Some(mut chain) = previous {
+        loop {
+            tokio::time::sleep(ship_after(service)).await;
+            if !leads_catalog(service) {
+                // The new leader extends it.
+                break;
+            }
+            let added = async { chain.add(target, &cut_with_files(service, target, files).await?).await }.await;
+            if let Err(error) = added {
+                tracing::warn!(backup = %chain.backup, "failed to extend the previous backup until the next one is complete: {error:#}");
+                break;
+            }
+            publish_progress(service, Some(&chain));
+        }
+    }
+    std::future::pending().await
+}
+
+/// Cuts the log, and copies the archive files that are listed up to there. A file that no node can read does not stop the backups of all
+/// other events: the alert about it is raised, and it is copied once it is repaired.
+async fn cut_with_files(service: &Arc<Service>, target: &Target, files: &mut ArchiveFiles) -> anyhow::Result<Cut> {
+    let cut = service.cut_for_backup().await?;
+    if boxoffice_raft::testing::planted::has("backup-log-before-files") {
+        return Ok(cut);
+    }
+    add_archive_files(service, target, files).await?;
+    Ok(cut)
+}
+
+async fn add_archive_files(service: &Service, target: &Target, files: &mut ArchiveFiles) -> anyhow::Result<()> {
+    for group in service.counts.event_groups() {
+        let known = files.listed.entry(group).or_default();
+        let new = service.ask(linearizable(context()), group).archive_files(known.len()).await.map_err(|_| no_quorum(group))?.value;
+        if !new.is_empty() {
+            *known = new;
+        }
+    }
+    let get = |listed: ListedFile| {
+        async move {
+            let cx = Context { deadline: (Instant::now() + FILE_TIME), ..context() };
+            Some(Vec::from(service.ask_event(cx, listed.event).archive_file(listed).await.ok()?.value).into())
+        }
+        .boxed()
+    };
+    let missing = files.stored.add(target, &mut files.listed.values().flatten().copied(), &get).await?;
+    if let Some(first) = missing.iter().find(|listed| listed.is_needed) {
+        tracing::warn!(missing = missing.len(), event = %first.event, "archive files missing on this node and in the backup");
+    }
+    Ok(())
+}
+
+/// Shows how far the backup is on this node.
+fn publish_progress(service: &Service, chain: Option<&Chain>) {
+    service.backups.standing.change(|now| {
+        now.chain = chain.map(|chain| chain.backup);
+        (now.until_us, now.bytes) = chain.map_or((0, 0), |chain| (chain.until_us(), chain.bytes()));
+    });
+}
+
+/// Records the result of a full backup in the catalog.
+async fn record_result(service: &Service, note: BackupNote) {
+    let backup = note.backup;
+    let told = CatalogCommand::BackupStatus(BackupCommand::Note(note));
+    if write::<CatalogLedger>(service, CATALOG, &told).await.is_err() {
+        tracing::warn!(%backup, "failed to record the result of a backup");
+    }
+}
+
+/// Adds the join lists of queues. Later joins are in the log. Returns an event whose list could not be added although people still need it.
+async fn add_lists(service: &Service, target: &Target, backup: BackupId) -> anyhow::Result<Option<EventId>> {
+    let (mut queues, mut missing) = (Vec::new(), None);
+    for group in service.counts.event_groups() {
+        queues.extend(service.ask(linearizable(context()), group).queues().await.map_err(|_| no_quorum(group))?.value);
+    }
+    for (event, is_needed) in queues {
+        let mut tries = 0;
+        while let Err(error) = add_list(service, target, backup, event).await {
+            tries += 1;
+            if tries == LIST_TRIES {
+                tracing::error!(%event, "join list missing in the backup: {error:#}");
+                missing = missing.or(is_needed.then_some(event));
+                break;
+            }
+            // After its start, a node may still be fetching the list from others.
+            tokio::time::sleep(LIST_PAUSE).await;
+        }
+    }
+    Ok(missing)
+}
+
+async fn add_list(service: &Service, target: &Target, backup: BackupId, event: EventId) -> anyhow::Result<()> {
+    let list =
+        service.ask_event(linearizable(context()), event).join_list(event).await.map_err(|_| no_quorum(service.event_group(event)))?;
+    let (Some(tree), mut tiles) = (list.head, blocking_messages(list.more)) else { return Ok(()) };
+    let read = move |_| Ok(tiles.next().transpose()?.and_then(|tile| unpack(&tile)).unwrap_or_default());
+    lists::add(target, backup, event, tree, service.backups.config.mib_per_second, read).await
+}
+
+fn no_quorum(group: GroupId) -> anyhow::Error {
+    anyhow::anyhow!("{group} has no quorum")
+}
+
+async fn add_images(service: &Service, target: &Target, known: &mut HashSet<MediaHash>) -> anyhow::Result<()> {
+    if boxoffice_raft::testing::planted::has("backup-log-before-files") {
+        add_archive_files(service, target, &mut ArchiveFiles::default()).await?;
+    }
+    let images = service.catalog.read().events().flat_map(|event| event.images.iter().copied()).collect();
+    let get = |image| async move { service.media.stored_file(image).await.ok().flatten() }.boxed();
+    let missing = media::add(target, images, known, &get).await?;
+    if missing > 0 {
+        tracing::warn!(missing, "images of events missing on this node and in the backup");
+    }
+    Ok(())
+}
+
+/// Deletes this cluster's oldest backups beyond the configured number, and incomplete ones older than the newest.
+async fn forget_old(target: &Target, newest: BackupId, keep: usize) -> anyhow::Result<()> {
+    let mut whole = 0;
+    for backup in target.backups().await?.into_iter().rev() {
+        let is_whole = target.has(&name::manifest(backup)).await?;
+        whole += usize::from(is_whole);
+        let is_over = if is_whole { whole > keep } else { backup < newest };
+        if is_over {
+            target.remove(backup).await?;
+            tracing::info!(%backup, "removed an old backup");
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,55 @@
+//! Sales at the box office. Staff hold the seats, and one entry sells them to a new guest. The payment provider is not involved.
+
+use boxoffice_api::backend::{BackendResult, Booking, Failure, HoldInput, InPersonSale, Payment, Person, WriteContext, Written};
+use boxoffice_ledger::command::{GuestCommand, HoldBounds, MoneyCommand, SeatCommand};
+use boxoffice_ledger::ids::{EventId, HoldId, OrderId, Slot, UserId};
+use boxoffice_ledger::model::orders::InPerson;
+use boxoffice_ledger::outcome::{HoldInfo, SeatOutcome};
+use boxoffice_ledger::seats::SeatLedger;
+
+use super::hold::{check_same_slot, hold_of};
+use crate::new_id;
+use crate::service::{Service, audited, refused};
+
+impl Service {
+    /// The hold is neither shed nor bound to a sale round: someone is standing at the counter.
+    pub(super) async fn hold_in_person(&self, write: WriteContext, event: EventId, input: HoldInput) -> BackendResult<Written<HoldInfo>> {
+        let WriteContext { cx, caller, request } = write;
+        let doors_close = self.own_event(cx, caller, event).await?.doors().1;
+        let bounds = HoldBounds { sales_end: Some(doors_close), is_in_person: true, ..HoldBounds::default() };
+        let (hold, HoldInput { choice, expect_total, promo, .. }) = (HoldId::new(new_id::now_ms(), event.slot(), new_id::entropy()), input);
+        let command = SeatCommand::Hold { request, event, hold, user: caller.user, choice, expect_total, promo, bounds };
+        hold_of(self.write::<SeatLedger>(cx, self.event_group(event), &command).await?)
+    }
+
+    /// If the sale fails after the guest was created, the guest is forgotten like any other who bought nothing.
+    pub async fn sell_hold(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        hold: HoldId,
+        sale: InPersonSale,
+    ) -> BackendResult<Written<Payment>> {
+        let WriteContext { cx, caller, request } = write;
+        check_same_slot(event, hold)?;
+        self.check_open()?;
+        self.own_event(cx, caller, event).await?;
+        self.get_hold(cx, caller, event, hold).await?;
+        // Booking needs no such proof, but this issues tickets without a payment.
+        self.check_access_remains(cx).await?;
+        let InPersonSale { tender, buyer: Person { name, email } } = sale;
+        let seed = new_id::request(b"buyer", request.id.0, &request.fingerprint.to_le_bytes()).id.0;
+        let slot = if email.is_empty() { Slot::new(seed as u16) } else { new_id::slot_of_email(&email) };
+        let buyer = UserId(new_id::in_slot(seed, slot));
+        self.guest_write(cx, buyer, GuestCommand::Open { email, name }).await?;
+        let (order, sale) =
+            (OrderId::for_tickets(new_id::now_ms(), event.slot(), new_id::entropy()), InPerson { seller: caller.user, tender });
+        let command = SeatCommand::Money(MoneyCommand::SellInPerson { request, event, hold, order, buyer, sale });
+        let applied = self.write::<SeatLedger>(cx, self.event_group(event), &SeatCommand::Audited(audited(cx, caller, command))).await?;
+        match &applied.outcome {
+            SeatOutcome::Confirmed(confirmation) => Ok(applied.written(Payment::Confirmed(confirmation.clone()))),
+            SeatOutcome::Rejected(rejection) => refused(rejection.clone(), applied.revision, applied.replayed),
+            _ => Err(Failure::Unknown),
+        }
+    }
+}

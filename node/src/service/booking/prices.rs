@@ -1,0 +1,105 @@
+//! Prices that change over time: public reads, and new policies from the event's coordinators. The event's group decides.
+
+use async_trait::async_trait;
+use boxoffice_api::backend::{
+    BackendResult, Context, Failure, PolicyChange, PriceHistory, PricePosition, PricesView, Pricing, Read, WriteContext, Written,
+};
+use boxoffice_ledger::command::SeatCommand;
+use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::model::plan::LevelIndex;
+use boxoffice_ledger::outcome::SeatOutcome;
+use boxoffice_ledger::seats::{EventSale, SeatLedger};
+
+use crate::service::catalog::events::invalid;
+use crate::service::{Service, audited, refused};
+
+#[async_trait]
+impl Pricing for Service {
+    async fn prices(&self, cx: Context, event: EventId) -> BackendResult<Read<PricesView>> {
+        let prices = self.read_prices(cx, event, |sale| Some(view(sale)), "event").await?;
+        Ok(prices.map(|prices| self.with_stage(prices)))
+    }
+
+    fn current_prices(&self, event: EventId) -> Vec<u64> {
+        self.sale_view(event).map(|sale| sale.prices).unwrap_or_default()
+    }
+
+    async fn price_history(
+        &self,
+        cx: Context,
+        event: EventId,
+        level: Option<LevelIndex>,
+        after: Option<PricePosition>,
+        limit: usize,
+    ) -> BackendResult<Read<PriceHistory>> {
+        self.read_prices(cx, event, |sale| history(sale, level, after, limit), "price level").await
+    }
+
+    async fn set_price_policy(&self, write: WriteContext, event: EventId, change: PolicyChange) -> BackendResult<Written<PricesView>> {
+        let WriteContext { cx, caller, request } = write;
+        let terms = self.own_event(cx, caller, event).await?.terms;
+        let PolicyChange { level, policy, price, reason } = change;
+        if let Some(detail) = price.and_then(|price| self.price_error(terms.currency, price)) {
+            return Err(invalid("/price", "not_payable", &detail));
+        }
+        self.check_policies_payable(terms.currency, std::slice::from_ref(&policy), &[price.unwrap_or(0)])?;
+        let command = SeatCommand::Audited(audited(cx, caller, SeatCommand::SetPolicy { request, event, level, policy, reason, price }));
+        let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
+        if let SeatOutcome::Rejected(rejection) = applied.outcome {
+            return refused(rejection, applied.revision, applied.replayed);
+        }
+        let view = self.read_after_write(cx, event, &applied, |sale| Some(view(sale))).await?;
+        Ok(applied.written(self.with_stage(view)))
+    }
+}
+
+impl Service {
+    /// A sale also opens and closes by time.
+    fn with_stage(&self, prices: PricesView) -> PricesView {
+        PricesView { stage: self.sale_view(prices.event).map_or(prices.stage, |sale| sale.stage), ..prices }
+    }
+
+    /// Reads an event's sale. Anyone may do this.
+    async fn read_prices<T>(
+        &self,
+        cx: Context,
+        event: EventId,
+        look: impl Fn(&EventSale) -> Option<T>,
+        what: &'static str,
+    ) -> BackendResult<Read<T>> {
+        let found = self.find_in_memory(cx, event, |ledger| ledger.frozen(event)).await?;
+        let Read { value: sale, revision, age_ms } = found.ok_or(Failure::NotFound("event"))?;
+        Ok(Read { value: look(&sale).ok_or(Failure::NotFound(what))?, revision, age_ms })
+    }
+}
+
+fn view(sale: &EventSale) -> PricesView {
+    let names = (0_u16..).zip(&sale.plan().levels);
+    let levels = names.filter_map(|(level, named)| Some((named.name.clone(), sale.price_view(LevelIndex(level))?)));
+    PricesView { event: sale.id(), stage: sale.state().into(), currency: sale.terms().currency, levels: levels.collect() }
+}
+
+/// A page of price changes, by level and version; `None` if the requested level does not exist.
+fn history(sale: &EventSale, only: Option<LevelIndex>, after: Option<PricePosition>, limit: usize) -> Option<PriceHistory> {
+    let count = u16::try_from(sale.plan().levels.len()).unwrap_or(u16::MAX);
+    if only.is_some_and(|level| level.0 >= count) {
+        return None;
+    }
+    let mut changes = Vec::new();
+    for level in (0..count).map(LevelIndex).filter(|level| only.is_none_or(|only| only == *level)) {
+        let version = match after {
+            Some((at, _)) if level < at => continue,
+            Some((at, version)) if level == at => version,
+            _ => 0,
+        };
+        let room = limit + 1 - changes.len();
+        changes.extend(sale.price_changes(level, version, room).into_iter().map(|change| (level, change)));
+        if changes.len() > limit {
+            break;
+        }
+    }
+    let more = changes.len() > limit;
+    changes.truncate(limit);
+    let next = changes.last().filter(|_| more).map(|(level, change)| (*level, change.version));
+    Some(PriceHistory { currency: sale.terms().currency, changes, next })
+}

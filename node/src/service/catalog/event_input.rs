@@ -1,0 +1,132 @@
+//! What happens before an event is stored: the checks that need the cluster's state, and the creation of its plan, venue and performers.
+
+use boxoffice_api::backend::{BackendResult, Catalog, Context, EventInput, Failure, PerformerInput, PerformerRef, Problem, WriteContext};
+use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_ledger::command::{Event, EventStatus, SaleTerms, Venue};
+use boxoffice_ledger::ids::{EventId, PerformerId, Request};
+use boxoffice_ledger::money::Currency;
+use boxoffice_ledger::outcome::Rejection;
+
+use super::import::names::of_person;
+use super::venues::{blank_venue, changed_venue, owner_of_new};
+use crate::new_id;
+use crate::service::{Service, linearizable};
+
+impl Service {
+    /// The event to store. Nothing is written unless all checks pass. If a later step fails, a retry finds or replays the earlier ones.
+    pub(super) async fn prepare_event(&self, write: WriteContext, input: EventInput) -> BackendResult<Event> {
+        let EventInput { mut event, venue, plan, performers, problems } = input;
+        let WriteContext { cx, caller, request } = write;
+        if let Err(refusal) = self.check_event(write, &event, performers.as_deref().unwrap_or_default(), problems).await {
+            self.refuse_if_new(cx, CATALOG, request, refusal).await?;
+        }
+        if let Some(plan) = plan {
+            event.plan = self.store_plan(cx, &plan).await?;
+        }
+        if let Some(input) = venue {
+            let venue = Venue { plan: Some(event.plan), ..changed_venue(blank_venue(caller), input)? };
+            event.venue = self.put_venue_entry(part_of(write, "venue"), venue).await?.value.id;
+        }
+        if let Some(performers) = performers {
+            event.performers = Vec::new();
+            for performer in performers {
+                let id = self.performer_id(write, performer).await?;
+                event.performers.extend(Some(id).filter(|id| !event.performers.contains(id)));
+            }
+        }
+        if event.version == 0 {
+            event.id = EventId::new(new_id::now_ms(), new_id::random_slot(), new_id::entropy());
+        }
+        Ok(event)
+    }
+
+    /// Fails with all problems of the request: the given ones, and those that the payment provider and the catalog add.
+    async fn check_event(
+        &self,
+        write: WriteContext,
+        event: &Event,
+        performers: &[PerformerRef],
+        mut problems: Vec<Problem>,
+    ) -> BackendResult<()> {
+        let cx = write.cx;
+        let old = if event.version == 0 { None } else { Some(self.own_event(cx, write.caller, event.id).await?) };
+        // The catalog would refuse it too, but only after its venue and performers were created.
+        if let Some(current) = old.as_ref().map(|old| old.version).filter(|current| *current != event.version) {
+            return Err(Failure::Rejected(Rejection::VersionMismatch { current }, self.fresh(cx, CATALOG).await?.0));
+        }
+        let prices = |terms: &SaleTerms| (terms.currency, terms.prices.clone(), terms.pricing.clone());
+        let has_new_prices = old.as_ref().is_none_or(|old| prices(&old.terms) != prices(&event.terms));
+        let are_prices_valid = event.terms.currency != Currency::NONE && !problems.iter().any(|one| one.pointer.starts_with("/pric"));
+        if has_new_prices && are_prices_valid {
+            problems.extend(problems_of(self.check_payable(&event.terms))?);
+        }
+        if old.as_ref().is_none_or(|old| old.images != event.images) {
+            problems.extend(problems_of(self.check_images(&event.images).await)?);
+        }
+        for (at, performer) in performers.iter().enumerate() {
+            if let PerformerRef::Id(id) = performer
+                && self.find(cx, &self.catalog, |catalog| catalog.performer(*id).map(drop)).await?.is_none()
+            {
+                let detail = "this performer does not exist".into();
+                problems.push(Problem { pointer: format!("/performers/{at}"), code: "no_such_performer", detail });
+            }
+        }
+        if !problems.is_empty() {
+            return Err(Failure::Invalid(problems));
+        }
+        match old {
+            Some(old) => self.check_correction(cx, &old, event).await,
+            None => Ok(()),
+        }
+    }
+
+    /// Refuses what the event's group would not take: worse refunds once it has buyers, and another opening once it has opened.
+    async fn check_correction(&self, cx: Context, old: &Event, new: &Event) -> BackendResult<()> {
+        if old.status != EventStatus::Draft && new.sales_end() < old.sales_end() {
+            self.check_end_after_draw(cx, old.id, new.sales_end()).await?;
+        }
+        let (was, is) = (&old.terms, &new.terms);
+        let is_worse = !is.refunds.is_as_good_as(&was.refunds, new.expected_start());
+        let opens_otherwise = (was.opens_at, was.opens_by_hand) != (is.opens_at, is.opens_by_hand);
+        if !old.provisioned || !(is_worse || opens_otherwise) {
+            return Ok(());
+        }
+        let sale = self.ask_event(linearizable(cx), old.id).sale(old.id).await?;
+        let facts = sale.value.ok_or(Failure::NotFound("event"))?;
+        let (pointer, detail) = if is_worse && facts.has_buyers {
+            ("/refunds", "seats are held or sold, so the refund policy can only improve")
+        } else if opens_otherwise && facts.has_opened {
+            ("/on_sale_at", "the sale has opened: pause or close it instead")
+        } else {
+            return Ok(());
+        };
+        Err(Failure::Rejected(Rejection::Frozen { pointer: pointer.into(), detail: detail.into() }, sale.revision))
+    }
+
+    async fn performer_id(&self, write: WriteContext, performer: PerformerRef) -> BackendResult<PerformerId> {
+        let name = match performer {
+            PerformerRef::Id(id) => return Ok(id),
+            PerformerRef::Name(name) => name,
+        };
+        self.barrier(write.cx, CATALOG).await?;
+        if let Some(id) = self.current_names().performer(&of_person(&name), owner_of_new(write.caller), self.single_organiser) {
+            return Ok(id);
+        }
+        let write = part_of(write, &format!("performer {name}"));
+        Ok(self.put_performer(write, None, PerformerInput { name: Some(name), genre: None }).await?.value.id)
+    }
+}
+
+/// The context of a step of a request. The step has its own request id, which is the same in every retry.
+pub fn part_of(write: WriteContext, step: &str) -> WriteContext {
+    let id = new_id::request(b"step", write.request.id.0, step.as_bytes()).id;
+    WriteContext { request: Request { id, ..write.request }, ..write }
+}
+
+/// The invalid fields that a check found. Its other failures stay failures.
+fn problems_of(checked: BackendResult<()>) -> BackendResult<Vec<Problem>> {
+    match checked {
+        Err(Failure::Invalid(problems)) => Ok(problems),
+        other => other.map(|()| Vec::new()),
+    }
+}

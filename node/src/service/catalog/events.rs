@@ -1,0 +1,321 @@
+//! Events: listing, creating, changing, publishing, and control of their sales.
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use async_trait::async_trait;
+use boxoffice_api::backend::{
+    BackendResult, Caller, Context, EventFilter, EventInput, EventView, Events, Failure, ManagedEvent, Page, Problem, Read, SavedEvent,
+    When, WriteContext, Written,
+};
+use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_ledger::catalog::CatalogLedger;
+use boxoffice_ledger::command::{BlockAction, CatalogCommand, Event, EventStatus, Role, SaleAction, SaleTerms, SeatCommand};
+use boxoffice_ledger::ids::{EventId, HoldId, Request, RequestId};
+use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex};
+use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
+use boxoffice_ledger::seats::SeatLedger;
+use boxoffice_ledger::states::SaleState;
+use boxoffice_ledger::time::Timestamp;
+use boxoffice_raft::crash_point;
+use futures::future::try_join_all;
+
+use super::venues::page_of;
+use crate::catalog::event_lists::Rank;
+use crate::service::{Service, audited, linearizable, refused};
+
+#[async_trait]
+impl Events for Service {
+    /// The cursor is the rank of the last event on the page. New events do not shift the next page. An event whose own rank changes in
+    /// between may appear twice or not at all.
+    async fn list_events(
+        &self,
+        cx: Context,
+        filter: &EventFilter,
+        limit: usize,
+        cursor: Option<&str>,
+    ) -> BackendResult<Read<Page<EventView>>> {
+        let (revision, age_ms) = self.fresh(cx, CATALOG).await?;
+        let after = cursor.map(parse_rank).transpose()?;
+        self.popular.update(|| self.catalog.read(), || self.feed.take_unranked());
+        let passes = |id| (!filter.on_sale || self.can_be_held(id)) && (!filter.sale_soon || self.is_scheduled(id));
+        let mut ranks = self.popular.page(filter, self.clock(), after, limit, passes);
+        let more = ranks.len() > limit;
+        ranks.truncate(limit);
+        let next = if more { ranks.last().map(|(first, second, name, id)| format!("{first}.{second}.{id}.{name}")) } else { None };
+        // Leave out events that were cancelled in the meantime.
+        let views = ranks.iter().filter_map(|rank| self.event_view(rank.3));
+        let items = views.filter(|view| view.event.status == EventStatus::Published).collect();
+        Ok(Read { value: Page { items, next }, revision, age_ms })
+    }
+
+    async fn event(&self, cx: Context, caller: Option<Caller>, id: EventId) -> BackendResult<Read<EventView>> {
+        let found = self.find(cx, &self.catalog, |catalog| self.listing(catalog, id)).await?;
+        let may_see = |event: &Event| event.status != EventStatus::Draft || caller.is_some_and(|caller| self.may_manage(caller, event));
+        let visible = found.filter(|found| may_see(&found.value.event)).ok_or(Failure::NotFound("event"))?;
+        let sale = self.newest_sale(cx, id).await?;
+        Ok(visible.map(|view| EventView { sale, ..view }))
+    }
+
+    async fn managed_event(&self, cx: Context, caller: Caller, id: EventId) -> BackendResult<Read<EventView>> {
+        check_role(caller, Role::Coordinator)?;
+        let found = self.event(cx, Some(caller), id).await?;
+        if self.may_manage(caller, &found.value.event) { Ok(found) } else { Err(Failure::NotFound("event")) }
+    }
+
+    /// The cursor is the rank of the last event on the page: the start if it is upcoming, or its complement.
+    async fn managed_events(
+        &self,
+        cx: Context,
+        caller: Caller,
+        when: Option<When>,
+        limit: usize,
+        cursor: Option<&str>,
+    ) -> BackendResult<Read<Page<ManagedEvent>>> {
+        let parse = |text: &str| text.split_once('.').and_then(|(rank, id)| Some((rank.parse::<u64>().ok()?, EventId::parse(id).ok()?)));
+        let (after, now) = (cursor.map(|text| parse(text).ok_or_else(bad_cursor)).transpose()?, self.clock());
+        let rank = |event: &Event| {
+            let is_past = event.status != EventStatus::Draft && event.doors().1 <= now;
+            let fits = when.is_none_or(|when| is_past == (when == When::Past)) && self.may_manage(caller, event);
+            Some((if is_past { !event.starts_at.0 } else { event.starts_at.0 }, event.id)).filter(|rank| fits && Some(*rank) > after)
+        };
+        let Read { value: mut ranks, revision, age_ms } =
+            self.read(cx, &self.catalog, |catalog| catalog.events().filter_map(rank).collect::<Vec<_>>()).await?;
+        ranks.sort_unstable();
+        let Page { items, next } = page_of(ranks, limit, |(rank, id)| format!("{rank}.{id}"));
+        let items = try_join_all(items.into_iter().map(|(_, id)| self.with_figures(cx, id))).await?.into_iter().flatten().collect();
+        Ok(Read { value: Page { items, next }, revision, age_ms })
+    }
+
+    async fn save_event(&self, write: WriteContext, input: EventInput) -> BackendResult<Written<SavedEvent>> {
+        check_role(write.caller, Role::Coordinator)?;
+        let event = self.prepare_event(write, input).await?;
+        self.put_event(write, event).await
+    }
+
+    async fn delete_draft(&self, write: WriteContext, event: EventId) -> BackendResult<Written<()>> {
+        let WriteContext { cx, caller, request } = write;
+        if let Err(refusal) = self.own_event(cx, caller, event).await {
+            self.refuse_if_new(cx, CATALOG, request, refusal).await?;
+        }
+        let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::DeleteEvent { request, event }));
+        let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
+        self.wait_for_stored(cx, &applied).await?;
+        Ok(applied.written(()))
+    }
+
+    async fn set_capacity(&self, write: WriteContext, event: EventId, area: AreaIndex, capacity: u32) -> BackendResult<Written<()>> {
+        self.own_event(write.cx, write.caller, event).await?;
+        self.staff_write(write, event, SeatCommand::SetCapacity { request: write.request, event, area, capacity }).await
+    }
+
+    async fn publish_event(&self, write: WriteContext, id: EventId, open: Option<bool>) -> BackendResult<Written<EventView>> {
+        let WriteContext { cx, caller, request } = write;
+        let mut event = self.own_event(cx, caller, id).await?;
+        if event.starts_at <= self.clock() {
+            let refusal = invalid("/starts_at", "in_the_past", "the event would already have started: change its start first");
+            self.refuse_if_new(cx, CATALOG, request, refusal).await?;
+        }
+        if open == Some(false) && event.terms.opens_at.is_some() {
+            return Err(invalid("/open_sale", "conflict", "the event has an on_sale_at: its sale opens automatically"));
+        }
+        if event.status == EventStatus::Draft {
+            event.terms.opens_by_hand = open.map_or(event.terms.opens_by_hand, |open| !open);
+        }
+        event.status = EventStatus::Published;
+        self.put_event(write, event).await.map(view_of)
+    }
+
+    async fn postpone_event(&self, write: WriteContext, id: EventId, starts_at: Option<Timestamp>) -> BackendResult<Written<EventView>> {
+        let WriteContext { cx, caller, request } = write;
+        let mut event = self.own_event(cx, caller, id).await?;
+        let refusal = match starts_at {
+            _ if event.status != EventStatus::Published => {
+                let detail = format!("the event is {}: only a published event can be postponed", event.status.into_str());
+                Some(Failure::Rejected(Rejection::WrongState { detail }, self.fresh(cx, CATALOG).await?.0))
+            }
+            Some(start) if start == event.starts_at && !event.is_undated => {
+                Some(invalid("/starts_at", "invalid", "must differ from the current start of the event"))
+            }
+            Some(start) => {
+                event.move_start(start);
+                self.start_error(&event)
+            }
+            None => {
+                event.is_undated = true;
+                None
+            }
+        };
+        if let Some(refusal) = refusal {
+            self.refuse_if_new(cx, CATALOG, request, refusal).await?;
+        }
+        self.put_event(write, event).await.map(view_of)
+    }
+
+    async fn move_sale(&self, write: WriteContext, id: EventId, action: SaleAction) -> BackendResult<Written<SaleState>> {
+        let WriteContext { cx, caller, request } = write;
+        let mut event = self.own_event(cx, caller, id).await?;
+        if matches!(action, SaleAction::Open | SaleAction::Resume) && event.sales_end() <= self.clock() {
+            let refusal = invalid("/sales_end_at", "in_the_past", "the sale has ended: PATCH /event/{id} with a later sales_end_at first");
+            self.refuse_if_new(cx, self.event_group(id), request, refusal).await?;
+        }
+        let command = SeatCommand::Audited(audited(cx, caller, SeatCommand::SetSale { request, event: id, action }));
+        let applied = self.write::<SeatLedger>(cx, self.event_group(id), &command).await?;
+        let cancels = action == SaleAction::Cancel && event.status != EventStatus::Cancelled;
+        let state = match &applied.outcome {
+            SeatOutcome::Sale(state) => *state,
+            // An earlier request cancelled the sale, but failed before it changed the catalog.
+            SeatOutcome::Rejected(Rejection::SaleMove { state: SaleState::Cancelled }) if cancels => SaleState::Cancelled,
+            SeatOutcome::Rejected(rejection) => return refused(rejection.clone(), applied.revision, applied.replayed),
+            _ => return Err(Failure::Unknown),
+        };
+        crash_point!("event.after_sale");
+        if cancels {
+            event.status = EventStatus::Cancelled;
+            let request = Request { id: RequestId(request.id.0 ^ u128::MAX), fingerprint: request.fingerprint };
+            self.put_event(WriteContext { cx, caller, request }, event).await?;
+        }
+        Ok(applied.written(state))
+    }
+
+    async fn block_seats(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        seats: Vec<SeatIndex>,
+        action: BlockAction,
+        reason: String,
+    ) -> BackendResult<Written<Vec<HoldId>>> {
+        let WriteContext { cx, caller, request } = write;
+        self.own_event(cx, caller, event).await?;
+        let command = SeatCommand::Block { request, event, seats, action, reason };
+        #[cfg(debug_assertions)]
+        let command = boxoffice_ledger::testing::next_level::upgrade_command(command);
+        let command = SeatCommand::Audited(audited(cx, caller, command));
+        let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
+        match &applied.outcome {
+            SeatOutcome::Blocked { revoked } => Ok(applied.written(revoked.clone())),
+            SeatOutcome::Rejected(rejection) => refused(rejection.clone(), applied.revision, applied.replayed),
+            _ => Err(Failure::Unknown),
+        }
+    }
+}
+
+impl Service {
+    /// An event with its venue and performers, without its sale.
+    pub fn listing(&self, catalog: &CatalogLedger, id: EventId) -> Option<EventView> {
+        let event = catalog.event(id)?;
+        let venue = Arc::new(catalog.venue(event.venue)?.clone());
+        let performers = event.performers.iter().filter_map(|id| catalog.performer(*id).cloned()).map(Arc::new).collect();
+        Some(EventView { sale: None, event: Arc::new(event.clone()), venue, performers, media_base: self.media.base() })
+    }
+
+    /// Waits until the event's group has the sale with its newest terms. False when the deadline comes first.
+    async fn wait_for_terms(&self, cx: Context, id: EventId) -> bool {
+        let Some(group) = self.groups.get(&CATALOG) else { return false };
+        let is_delivered = |event: &Event| event.provisioned && event.delivered_terms == event.terms.version;
+        loop {
+            let applied = group.applied();
+            if self.catalog.read().event(id).is_some_and(is_delivered) {
+                return true;
+            }
+            if Instant::now() >= cx.deadline || group.wait_applied(applied + 1, cx.deadline.into()).await.is_err() {
+                return false;
+            }
+        }
+    }
+
+    /// Refuses a request unless it is a retry. A retry gets its first reply, even if the request would be invalid by now.
+    pub async fn refuse_if_new(&self, cx: Context, group: GroupId, request: Request, refusal: Failure) -> BackendResult<()> {
+        if self.ask(linearizable(cx), group).request_is_new(request).await?.value { Err(refusal) } else { Ok(()) }
+    }
+
+    /// Why an event cannot have its new start. The end of the sale has moved with it.
+    fn start_error(&self, event: &Event) -> Option<Failure> {
+        let end = event.sales_end();
+        if end <= self.clock() {
+            return Some(invalid("/sales_end_at", "in_the_past", "the sale would end in the past: change sales_end_at, too"));
+        }
+        let is_too_early = event.terms.opens_at.is_some_and(|opens_at| opens_at >= end);
+        is_too_early.then(|| invalid("/starts_at", "too_early", "the sale would end before it opens"))
+    }
+
+    pub fn may_manage(&self, caller: Caller, event: &Event) -> bool {
+        self.manages(caller, Some(event.owner))
+    }
+
+    /// An event that the caller may manage.
+    pub async fn own_event(&self, cx: Context, caller: Caller, id: EventId) -> BackendResult<Event> {
+        check_role(caller, Role::Coordinator)?;
+        let event = self.find(cx, &self.catalog, |catalog| catalog.event(id).cloned()).await?.ok_or(Failure::NotFound("event"))?.value;
+        if self.may_manage(caller, &event) { Ok(event) } else { Err(Failure::NotFound("event")) }
+    }
+
+    /// Writes a command of staff to an event's group, with an entry in the audit trail.
+    pub async fn staff_write(&self, write: WriteContext, event: EventId, command: SeatCommand) -> BackendResult<Written<()>> {
+        let command = SeatCommand::Audited(audited(write.cx, write.caller, command));
+        let applied = self.write::<SeatLedger>(write.cx, self.event_group(event), &command).await?;
+        match applied.outcome {
+            SeatOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
+            _ => Ok(applied.written(())),
+        }
+    }
+
+    /// Stores an event. If that gives its group something to do, waits for it.
+    async fn put_event(&self, write: WriteContext, event: Event) -> BackendResult<Written<SavedEvent>> {
+        let WriteContext { cx, caller, request } = write;
+        if let Err(refusal) = self.recall_if_running(cx, &event).await {
+            self.refuse_if_new(cx, CATALOG, request, refusal).await?;
+        }
+        let is_unchanged = |old: &Event| old.provisioned && SaleTerms { version: old.terms.version, ..event.terms.clone() } == old.terms;
+        let must_wait = event.status == EventStatus::Published && !self.catalog.read().event(event.id).is_some_and(is_unchanged);
+        let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::PutEvent { request, event }));
+        let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
+        let id = EventId(self.wait_for_stored(cx, &applied).await?);
+        let is_delivered = !must_wait || self.wait_for_terms(cx, id).await;
+        // The retry of a request may come after its draft was deleted.
+        let view = self.event_view(id).ok_or(Failure::NotFound("event"))?;
+        Ok(applied.written(match self.newest_sale(if must_wait && is_delivered { linearizable(cx) } else { cx }, id).await {
+            Ok(sale) => SavedEvent { view: EventView { sale, ..view }, ready: is_delivered },
+            Err(_) => SavedEvent { view, ready: !must_wait },
+        }))
+    }
+}
+
+fn view_of(saved: Written<SavedEvent>) -> Written<EventView> {
+    Written { value: saved.value.view, revision: saved.revision, replayed: saved.replayed }
+}
+
+/// Refuses a caller below `role`.
+pub fn check_role(caller: Caller, role: Role) -> BackendResult<()> {
+    if caller.role >= role {
+        return Ok(());
+    }
+    Err(Failure::Forbidden(match role {
+        Role::Admin => "this requires the role admin",
+        Role::Operator => "this requires the role operator",
+        _ => "this requires the role coordinator",
+    }))
+}
+
+/// The error for one invalid field.
+pub fn invalid(pointer: &str, code: &'static str, detail: &str) -> Failure {
+    Failure::Invalid(vec![Problem { pointer: pointer.to_owned(), code, detail: detail.to_owned() }])
+}
+
+/// The error for an invalid cursor.
+pub fn bad_cursor() -> Failure {
+    invalid("/cursor", "bad_cursor", "use the next_cursor of the previous page, unchanged")
+}
+
+fn parse_rank(text: &str) -> BackendResult<Rank> {
+    let mut parts = text.splitn(4, '.');
+    let mut number = || parts.next().and_then(|part| part.parse::<u64>().ok());
+    let (first, second) = (number(), number());
+    let id = parts.next().and_then(|id| EventId::parse(id).ok());
+    match (first, second, id) {
+        (Some(first), Some(second), Some(id)) => Ok((first, second, parts.next().unwrap_or_default().to_owned(), id)),
+        _ => Err(bad_cursor()),
+    }
+}

@@ -1,0 +1,345 @@
+//! Imports many events at once: venues and performers first, then the events. Each step writes many commands concurrently, so that they
+//! share log entries. Ids are derived from names and keys, so a repeated import finds the existing objects on any node at any time. Changes
+//! that were made to them since are kept.
+
+pub(super) mod names;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use async_trait::async_trait;
+use boxoffice_api::backend::{
+    BackendResult, Caller, Context, Freshness, ImportItem, ImportOutcome, ImportPlace, ImportReport, ImportTally, Imports, Problem,
+    Revision, Written,
+};
+use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_ledger::catalog::CatalogLedger;
+use boxoffice_ledger::command::{CatalogCommand, Event, EventStatus, Performer, Role, SaleTerms, Venue};
+use boxoffice_ledger::ids::{EventId, PerformerId, PlanHash, Request, RequestId, Slot, UserId, VenueId};
+use boxoffice_ledger::model::plan::encode_plan;
+use boxoffice_ledger::model::plan::{Area, Level, LevelIndex, Plan, Point};
+use boxoffice_ledger::outcome::{CatalogOutcome, Rejection};
+use futures::{StreamExt, TryStreamExt, stream};
+
+use super::events::check_role;
+use super::venues::owner_of_new;
+use crate::service::{Service, audited, chunks, refused};
+pub use names::Names;
+
+/// Concurrent commands.
+const AT_ONCE: usize = 256;
+
+/// The result of storing an object.
+enum Put {
+    Created,
+    Existing,
+    Refused(Rejection),
+}
+
+/// The state of an import: its caller, and the latest revision that it has written.
+struct Import<'a> {
+    service: &'a Service,
+    cx: Context,
+    caller: Caller,
+    revision: Revision,
+}
+
+#[async_trait]
+impl Imports for Service {
+    async fn import_events(&self, cx: Context, caller: Caller, items: Vec<ImportItem>) -> BackendResult<Written<ImportReport>> {
+        check_role(caller, Role::Coordinator)?;
+        // This node must know what other nodes have imported, or it would create it again.
+        let (revision, _) = self.barrier(cx, CATALOG).await?;
+        let mut import = Import { service: self, cx, caller, revision };
+        let mut report = ImportReport::default();
+        let places = import.venues(&items, &mut report.venues).await?;
+        let performers = import.performers(&items, &mut report.performers).await?;
+        report.outcomes = import.events(items, &places, &performers).await?;
+        Ok(Written { value: report, revision: import.revision, replayed: false })
+    }
+}
+
+impl Import<'_> {
+    /// The venue of each place. Creates those that do not exist.
+    async fn venues(&mut self, items: &[ImportItem], tally: &mut ImportTally) -> BackendResult<BTreeMap<String, VenueId>> {
+        let places: BTreeMap<String, &ImportPlace> = items.iter().map(|item| (names::of_place(&item.place), &item.place)).collect();
+        let owner = owner_of_new(self.caller);
+        let (found, missing) = {
+            let mut names = self.service.names.lock();
+            names.refresh(&self.service.catalog.read());
+            split(places.into_iter().map(|(name, place)| (names.venue(&name, owner, self.service.single_organiser), name, place)))
+        };
+        tally.reused = found.len();
+        let plans: BTreeSet<u32> = items.iter().map(|item| item.place.capacity).collect();
+        for capacity in plans {
+            self.plan(capacity).await?;
+        }
+        let id = |name: &str| VenueId::new(0, Slot::new(0), owned_hash("venue", name, owner));
+        let venue = |(name, place): &(String, &ImportPlace)| {
+            let id = id(name);
+            let command = |request| CatalogCommand::PutVenue {
+                request,
+                venue: Venue {
+                    id,
+                    name: place.name.clone(),
+                    city: place.city.clone(),
+                    country: place.country.clone(),
+                    time_zone: place.time_zone.clone(),
+                    plan: Some(hashed(&general_admission(place.capacity)).0),
+                    capacity: place.capacity,
+                    address: None,
+                    owner,
+                    version: 0,
+                },
+            };
+            (id.0, command(request(id.0)))
+        };
+        let puts = self.put_all(missing.iter().map(venue).collect()).await?;
+        let mut places = found;
+        for ((name, _), put) in missing.into_iter().zip(puts) {
+            tally.created += usize::from(matches!(put, Put::Created));
+            if let Put::Refused(rejection) = put {
+                return refused(rejection, self.revision, false);
+            }
+            let id = id(&name);
+            places.insert(name, id);
+        }
+        Ok(places)
+    }
+
+    /// The performer with each name. Creates those that do not exist.
+    async fn performers(&mut self, items: &[ImportItem], tally: &mut ImportTally) -> BackendResult<BTreeMap<String, PerformerId>> {
+        let all: BTreeMap<String, &(String, String)> =
+            items.iter().flat_map(|item| &item.performers).map(|performer| (names::of_person(&performer.0), performer)).collect();
+        let owner = owner_of_new(self.caller);
+        let (found, missing) = {
+            let names = self.service.names.lock();
+            split(all.into_iter().map(|(name, performer)| (names.performer(&name, owner, self.service.single_organiser), name, performer)))
+        };
+        tally.reused = found.len();
+        let id = |name: &String| PerformerId::new(0, Slot::new(0), owned_hash("performer", name, owner));
+        let performer = |(name, (shown, genre)): &(String, &(String, String))| {
+            let performer = Performer { id: id(name), name: shown.clone(), genre: genre.clone(), owner, version: 0 };
+            (performer.id.0, CatalogCommand::PutPerformer { request: request(performer.id.0), performer })
+        };
+        let puts = self.put_all(missing.iter().map(performer).collect()).await?;
+        let mut performers = found;
+        for ((name, _), put) in missing.into_iter().zip(puts) {
+            tally.created += usize::from(matches!(put, Put::Created));
+            if let Put::Refused(rejection) = put {
+                return refused(rejection, self.revision, false);
+            }
+            let id = id(&name);
+            performers.insert(name, id);
+        }
+        Ok(performers)
+    }
+
+    /// The id of the event with this key, so that a second import finds it. Each coordinator has their own ids, and the coordinators of a
+    /// single organiser share theirs. An event from before that setting changed keeps its id.
+    fn event_id(&self, key: &str) -> EventId {
+        let [own, shared] = [self.caller.user.0, 0].map(|owner| {
+            let entropy = hash("event", &[&owner.to_le_bytes(), key.as_bytes()]);
+            EventId::new(0, Slot::new((entropy >> 112) as u16), entropy)
+        });
+        let catalog = self.service.catalog.read();
+        let is_managed = |id: &EventId| catalog.event(*id).is_some_and(|event| self.service.manages(self.caller, Some(event.owner)));
+        [own, shared].into_iter().find(is_managed).unwrap_or(if self.service.single_organiser { shared } else { own })
+    }
+
+    async fn events(
+        &mut self,
+        items: Vec<ImportItem>,
+        places: &BTreeMap<String, VenueId>,
+        performers: &BTreeMap<String, PerformerId>,
+    ) -> BackendResult<Vec<ImportOutcome>> {
+        let ids: Vec<EventId> = items.iter().map(|item| self.event_id(&item.key)).collect();
+        let mut outcomes: Vec<Option<ImportOutcome>> = vec![None; ids.len()];
+        let mut commands = Vec::new();
+        {
+            let catalog = self.service.catalog.read();
+            for ((item, id), outcome) in items.into_iter().zip(&ids).zip(&mut outcomes) {
+                if catalog.event(*id).is_some() {
+                    *outcome = Some(ImportOutcome::Existing(*id));
+                    continue;
+                }
+                let fault =
+                    (item.price > 0).then(|| self.service.currency_error(item.currency)).flatten().map(|detail| ("/currency", detail));
+                let fault = fault.or_else(|| Some(("/price", self.service.price_error(item.currency, item.price)?)));
+                if let Some((pointer, detail)) = fault {
+                    *outcome = Some(problem(pointer, "not_payable", detail));
+                    continue;
+                }
+                let venue = places.get(&names::of_place(&item.place)).and_then(|venue| catalog.venue(*venue));
+                let plan = venue.and_then(|venue| Some((venue, venue.plan?, catalog.plan(venue.plan?)?)));
+                let Some((venue, plan, levels)) = plan.map(|(venue, hash, plan)| (venue, hash, plan.plan().levels.len())) else {
+                    *outcome = Some(problem("/venue", "no_plan", "the venue exists, but has no seating plan".into()));
+                    continue;
+                };
+                // At a venue that an import created, each event has its own capacity.
+                let standing = |capacity| hashed(&general_admission(capacity)).0;
+                let plan = if plan == standing(venue.capacity) { standing(item.place.capacity) } else { plan };
+                let performers = item.performers.iter().filter_map(|(name, _)| performers.get(&names::of_person(name)).copied());
+                let mut distinct: Vec<PerformerId> = Vec::new();
+                performers.for_each(|performer| {
+                    if !distinct.contains(&performer) {
+                        distinct.push(performer);
+                    }
+                });
+                let event = event(*id, item, venue.id, plan, vec![0; levels], distinct, self.caller);
+                commands.push((id.0, CatalogCommand::PutEvent { request: request(id.0), event }));
+            }
+        }
+        let mut puts = self.put_all(commands).await?.into_iter();
+        let outcomes = ids.into_iter().zip(outcomes).map(|(id, outcome)| match outcome {
+            Some(outcome) => outcome,
+            None => match puts.next() {
+                Some(Put::Created) => ImportOutcome::Created(id),
+                Some(Put::Existing) => ImportOutcome::Existing(id),
+                Some(Put::Refused(rejection)) => problem("", "refused", format!("{rejection:?}")),
+                None => problem("", "refused", "it was not processed".into()),
+            },
+        });
+        Ok(outcomes.collect())
+    }
+
+    /// Stores the seating plan of a venue without numbered seats, unless it exists.
+    async fn plan(&mut self, capacity: u32) -> BackendResult<()> {
+        let (hash, bytes) = hashed(&general_admission(capacity));
+        if self.service.catalog.read().plan(hash).is_none() {
+            for chunk in chunks(hash, &bytes) {
+                let applied = self.service.write::<CatalogLedger>(self.cx, CATALOG, &CatalogCommand::PlanChunk(chunk)).await?;
+                if let CatalogOutcome::Rejected(rejection) = applied.outcome {
+                    return refused(rejection, applied.revision, applied.replayed);
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Writes commands concurrently, and waits until this node has applied them. After a failure the stored objects stay, and a repeated
+    /// import finds them.
+    async fn put_all(&mut self, commands: Vec<(u128, CatalogCommand)>) -> BackendResult<Vec<Put>> {
+        let (service, cx, caller) = (self.service, self.cx, self.caller);
+        let put = |(_, command): (u128, CatalogCommand)| async move {
+            let command = CatalogCommand::Audited(audited(cx, caller, command));
+            service.write::<CatalogLedger>(cx, CATALOG, &command).await
+        };
+        let applied: Vec<_> = stream::iter(commands).map(put).buffered(AT_ONCE).try_collect().await?;
+        let mut puts = Vec::with_capacity(applied.len());
+        for applied in applied {
+            if applied.revision.index > self.revision.index {
+                self.revision = applied.revision;
+            }
+            puts.push(match applied.outcome {
+                CatalogOutcome::Stored { .. } if applied.replayed => Put::Existing,
+                CatalogOutcome::Stored { .. } | CatalogOutcome::Done => Put::Created,
+                // The object has a version, so another request has created it in the meantime.
+                CatalogOutcome::Rejected(Rejection::VersionMismatch { .. }) => Put::Existing,
+                CatalogOutcome::Rejected(Rejection::RequestsFull) => return refused(Rejection::RequestsFull, self.revision, false),
+                CatalogOutcome::Rejected(rejection) => Put::Refused(rejection),
+            });
+        }
+        service.fresh(Context { freshness: Freshness::AtLeast(self.revision), ..cx }, CATALOG).await?;
+        Ok(puts)
+    }
+}
+
+/// Separates existing objects from missing ones.
+fn split<I, T>(all: impl Iterator<Item = (Option<I>, String, T)>) -> (BTreeMap<String, I>, Vec<(String, T)>) {
+    let (mut found, mut missing) = (BTreeMap::new(), Vec::new());
+    for (known, name, value) in all {
+        match known {
+            Some(id) => drop(found.insert(name, id)),
+            None => missing.push((name, value)),
+        }
+    }
+    (found, missing)
+}
+
+fn problem(pointer: &str, code: &'static str, detail: String) -> ImportOutcome {
+    ImportOutcome::Refused(vec![Problem { pointer: pointer.into(), code, detail }])
+}
+
+fn event(
+    id: EventId,
+    item: ImportItem,
+    venue: VenueId,
+    plan: PlanHash,
+    mut prices: Vec<u64>,
+    performers: Vec<PerformerId>,
+    caller: Caller,
+) -> Event {
+    prices.fill(item.price);
+    let terms = SaleTerms { per_user_limit: item.per_user_limit, ..SaleTerms::new(item.currency, prices) };
+    let blank = Event::new(id, caller.user, venue, plan, item.starts_at, terms);
+    let ImportItem { name, description, category, duration, .. } = item;
+    let mut event = Event { name, description, category, performers, status: EventStatus::Published, ..blank };
+    event.set_duration(duration);
+    event
+}
+
+/// A seating plan with a single area.
+fn general_admission(capacity: u32) -> Plan {
+    Plan {
+        name: "General admission".into(),
+        levels: vec![Level { name: "Admission".into(), color: 0x15_65C0 }],
+        sections: Vec::new(),
+        areas: vec![Area { name: "Floor".into(), capacity, level: LevelIndex(0), at: Point::default() }],
+        focal: Point::default(),
+    }
+}
+
+fn hashed(plan: &Plan) -> (PlanHash, Vec<u8>) {
+    let bytes = encode_plan(plan);
+    (PlanHash(*blake3::hash(&bytes).as_bytes()), bytes)
+}
+
+/// Derives the random part of an id from names. Each part is preceded by its length, so that different lists of parts have different
+/// hashes.
+fn hash(kind: &str, parts: &[&[u8]]) -> u128 {
+    let mut hasher = blake3::Hasher::new_derive_key("boxoffice 2026 id of an imported object");
+    for part in [kind.as_bytes()].iter().chain(parts) {
+        hasher.update(&(part.len() as u64).to_le_bytes());
+        hasher.update(part);
+    }
+    let mut id = [0; 16];
+    id.copy_from_slice(&hasher.finalize().as_bytes()[..16]);
+    u128::from_le_bytes(id)
+}
+
+/// The same for an object with an owner. Two coordinators who import the same name get an object each, so that neither changes the other's.
+fn owned_hash(kind: &str, name: &str, owner: Option<UserId>) -> u128 {
+    match owner {
+        None => hash(kind, &[name.as_bytes()]),
+        Some(owner) => hash(kind, &[name.as_bytes(), &owner.0.to_le_bytes()]),
+    }
+}
+
+/// Whether an event was imported. The id of an imported event has no creation time.
+pub fn is_imported(id: EventId) -> bool {
+    id.0 >> 80 == 0
+}
+
+/// The request that creates an object. It is always the same, so that concurrent imports create the object once.
+fn request(id: u128) -> Request {
+    Request { id: RequestId(hash("request", &[&id.to_le_bytes()])), fingerprint: 0 }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn ids_follow_from_names_alone() {
+        assert_eq!(hash("a", &[b"bc"]), hash("a", &[b"bc"]));
+        assert_ne!(hash("a", &[b"bc"]), hash("ab", &[b"c"]));
+        assert_ne!(hash("a", &[b"b", b"c"]), hash("a", &[b"bc"]));
+        assert_ne!(request(1).id, request(2).id);
+    }
+
+    #[test]
+    fn venues_of_the_same_capacity_share_a_plan() {
+        assert_eq!(hashed(&general_admission(450)).0, hashed(&general_admission(450)).0);
+        assert_eq!(general_admission(450).capacity(), 450);
+    }
+}

@@ -1,0 +1,161 @@
+//! Searches in this node's own index. They need no quorum.
+
+use std::time::Instant;
+
+use async_trait::async_trait;
+use boxoffice_api::backend::{
+    Availability, BackendResult, Bound, Context, Facet, FacetCounts, FacetValue, Failure, FoundEvent, Freshness, Read, Revision, SaleStage,
+    Search, SearchQuery, SearchResults, Suggestion, SuggestionKind,
+};
+use boxoffice_api::wire::Named;
+use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_ledger::command::EventStatus;
+use boxoffice_ledger::ids::{EventId, VenueId};
+use boxoffice_ledger::money::Currency;
+use boxoffice_ledger::time::Timestamp;
+use boxoffice_search as search;
+
+use super::events::bad_cursor;
+use crate::service::{MIN_REVISION_WAIT, Service};
+
+/// When to retry a search that failed, in milliseconds.
+const AGAIN_MS: u64 = 1000;
+
+#[async_trait]
+impl Search for Service {
+    async fn search_events(
+        &self,
+        cx: Context,
+        query: &SearchQuery,
+        limit: usize,
+        cursor: Option<&str>,
+    ) -> BackendResult<Read<SearchResults>> {
+        let (revision, age_ms) = self.fresh_index(cx).await?;
+        let after = cursor.map(|text| text.parse::<search::Cursor>().map_err(|_| bad_cursor())).transpose()?;
+        let (index, on_sale, query) = (self.search.index.clone(), query.on_sale, index_query(query, self.clock()));
+        let hits = blocking(move || index.search(&query, limit, after)).await?;
+        let found = hits.hits.iter().filter_map(|hit| self.found(EventId(hit.id)));
+        // The index is not updated when a sale ends by time.
+        let is_wanted = |found: &FoundEvent| !on_sale || found.view.sale.as_ref().is_some_and(|sale| sale.stage == SaleStage::OnSale);
+        let items = found.filter(is_wanted).collect();
+        let facets = hits.facets.into_iter().map(|counts| self.facet(counts)).collect();
+        let next = hits.next.map(|cursor| cursor.to_string());
+        Ok(Read { value: SearchResults { items, next, facets, is_partial: hits.is_partial }, revision, age_ms })
+    }
+
+    async fn suggest(&self, cx: Context, typed: &str, limit: usize) -> BackendResult<Read<Vec<Suggestion>>> {
+        let (revision, age_ms) = self.fresh_index(cx).await?;
+        let (index, typed, now) = (self.search.index.clone(), typed.to_owned(), self.clock());
+        let (found, _) = blocking(move || index.suggest(&typed, limit, now.0)).await?;
+        let suggestion = |one: search::Suggestion| Suggestion {
+            kind: Named(match one.kind {
+                search::Kind::Event => SuggestionKind::Event,
+                search::Kind::Performer => SuggestionKind::Performer,
+                search::Kind::Venue => SuggestionKind::Venue,
+                search::Kind::City => SuggestionKind::City,
+            }),
+            text: one.text,
+            events: one.events,
+        };
+        Ok(Read { value: found.into_iter().map(suggestion).collect(), revision, age_ms })
+    }
+}
+
+impl Service {
+    /// Waits until this node's index is as fresh as the context requires. Returns the catalog revision that it reflects at least, and its
+    /// age in milliseconds.
+    async fn fresh_index(&self, cx: Context) -> BackendResult<(Revision, u64)> {
+        let (revision, age_ms) = self.fresh(cx, CATALOG).await?;
+        let asked = match cx.freshness {
+            Freshness::Linearizable => Some(revision.index),
+            Freshness::AtLeast(asked) if asked.group == CATALOG.0 => Some(asked.index),
+            _ => None,
+        };
+        if let Some(index) = asked {
+            // The entry may not concern searches. Then the indexer was not notified of it.
+            if let Some(wakers) = self.feed.wakers(CATALOG) {
+                wakers.indexer.notify_one();
+            }
+            let deadline = cx.deadline.min(Instant::now() + MIN_REVISION_WAIT);
+            if !self.search.wait_for(index, deadline).await {
+                return Err(Failure::Overloaded(AGAIN_MS));
+            }
+        }
+        let lag = self.search.lag(revision.index);
+        let index = self.search.indexed_upto().unwrap_or(0).min(revision.index);
+        Ok((Revision { index, ..revision }, age_ms.saturating_add(u64::try_from(lag.as_millis()).unwrap_or(u64::MAX))))
+    }
+
+    /// A hit with the event's current state, which may be slightly newer than the index.
+    fn found(&self, id: EventId) -> Option<FoundEvent> {
+        let view = self.event_view(id).filter(|view| view.event.status == EventStatus::Published)?;
+        let availability =
+            view.sale.as_ref().map_or(Availability::SoldOut, |sale| match search::Availability::of(sale.available, sale.capacity) {
+                search::Availability::Available => Availability::Available,
+                search::Availability::Few => Availability::Few,
+                search::Availability::SoldOut => Availability::SoldOut,
+            });
+        Some(FoundEvent { view, availability })
+    }
+
+    fn facet(&self, counts: search::FacetCounts) -> FacetCounts {
+        let facet = match counts.facet {
+            search::Facet::Category => Facet::Category,
+            search::Facet::City => Facet::City,
+            search::Facet::Venue => Facet::Venue,
+            search::Facet::Month => Facet::Month,
+        };
+        let value = |(value, events): (String, u64)| {
+            let venue = (facet == Facet::Venue).then(|| u128::from_str_radix(&value, 16).ok().map(VenueId)).flatten();
+            let Some(venue) = venue else { return FacetValue { value, name: None, events } };
+            let name = self.catalog.read().venue(venue).map(|venue| venue.name.clone());
+            FacetValue { value: venue.to_string(), name, events }
+        };
+        FacetCounts { facet: Named(facet), values: counts.values.into_iter().map(value).collect() }
+    }
+}
+
+fn index_query(query: &SearchQuery, now: Timestamp) -> search::Query {
+    let facet = |facet: &Facet| match facet {
+        Facet::Category => search::Facet::Category,
+        Facet::City => search::Facet::City,
+        Facet::Venue => search::Facet::Venue,
+        Facet::Month => search::Facet::Month,
+    };
+    let moment = |bound: Option<Bound>| match bound {
+        Some(Bound::Moment(at)) => Some(at.0),
+        _ => None,
+    };
+    let day = |bound: Option<Bound>| match bound {
+        Some(Bound::Day(midnight)) => Some(midnight.0),
+        _ => None,
+    };
+    search::Query {
+        text: query.text.clone(),
+        from_us: moment(query.from),
+        to_us: moment(query.to),
+        from_day_us: day(query.from),
+        to_day_us: day(query.to),
+        upcoming_only: query.from.is_none() && query.to.is_none(),
+        city: query.city.clone(),
+        category: query.category.clone(),
+        venue_id: query.venue.map(|id| id.0),
+        performer_id: query.performer.map(|id| id.0),
+        currency: query.currency.map(Currency::letters),
+        min_price: query.min_price,
+        max_price: query.max_price,
+        available_only: query.available,
+        on_sale_only: query.on_sale,
+        facets: query.facets.iter().map(facet).collect(),
+        now_us: now.0,
+    }
+}
+
+/// Queries the index on a blocking thread.
+async fn blocking<T: Send + 'static>(ask: impl FnOnce() -> Result<T, search::SearchError> + Send + 'static) -> BackendResult<T> {
+    let reply = tokio::task::spawn_blocking(ask).await.map_err(|_| Failure::Overloaded(AGAIN_MS))?;
+    reply.map_err(|error| {
+        tracing::error!(%error, "search failed");
+        Failure::Overloaded(AGAIN_MS)
+    })
+}

@@ -1,0 +1,294 @@
+//! Updates this node's search index from its replica of the catalog. Runs on every node and needs no quorum.
+//!
+//! ```text
+//!  start:  compare the fingerprints in the index with the catalog -> index only the differences
+//!  then:   changes of the catalog -> at once, at most ten commits per second;   sales figures -> every five seconds
+//!  empty, of an older version, or too different: build a new index while the old one serves
+//! ```
+//! Sales figures are only indexed when they change the result of searches, so a sale of thousands of seats causes few commits.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use boxoffice_api::backend::SaleStage;
+use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_ledger::catalog::CatalogLedger;
+use boxoffice_ledger::command::{Event, EventStatus};
+use boxoffice_ledger::ids::EventId;
+use boxoffice_search::{Availability, EventDoc, Fingerprints, LocalDay, SearchError};
+
+use crate::catalog::event_lists::local_time;
+use crate::feed::Unindexed;
+use crate::service::Service;
+use crate::service::workers::{PAUSE, wait_for_work};
+
+/// Minimum time between two commits. It grows with the duration of the last commit, so that many changes are written in few large commits,
+/// but an event can always be found within a second.
+const COMMITS_APART: Duration = Duration::from_millis(100);
+const COMMITS_APART_MAX: Duration = Duration::from_millis(300);
+/// Minimum time between two commits that only have sales figures.
+const FIGURES_APART: Duration = Duration::from_secs(5);
+/// Maximum number of events per commit.
+const COMMIT_EVENTS_MAX: usize = 5_000;
+/// With more differences than this, the index is rebuilt.
+const DIFFERENCES_MAX: usize = 20_000;
+/// Events that are read under one lock of the catalog.
+const LOOK_EVENTS: usize = 1_000;
+/// After this many failures in a row the index is rebuilt, because its files may be damaged.
+const FAILURES_MAX: u32 = 10;
+/// How long a restarted node waits for its catalog to reach the position of its index.
+const CATCH_UP: Duration = Duration::from_secs(30);
+
+/// The fingerprints of each event in the index.
+type Indexed = BTreeMap<u128, Fingerprints>;
+
+struct Indexer {
+    service: Arc<Service>,
+    told: Indexed,
+    /// Events of which only sales figures changed.
+    owed: BTreeSet<EventId>,
+    figures_at: Instant,
+    failures: u32,
+}
+
+pub async fn run(service: Arc<Service>) {
+    let Some(group) = service.groups.get(&CATALOG).cloned() else { return };
+    let waker = || wait_for_work(service.feed.wakers(CATALOG).map(|wakers| &wakers.indexer));
+    let started = Instant::now();
+    while group.applied() == 0 || (service.search.index.position() > Some(group.applied()) && started.elapsed() < CATCH_UP) {
+        waker().await;
+    }
+    let mut indexer =
+        Indexer { service: Arc::clone(&service), told: Indexed::new(), owed: BTreeSet::new(), figures_at: started, failures: 0 };
+    let mut everything = true;
+    loop {
+        // Read the position before the catalog: the index may have newer changes than its position says, but must not lack any.
+        let (position, looked) = (group.applied(), Instant::now());
+        let changed = service.feed.take_unindexed();
+        everything |= changed.everything;
+        let done = if everything { indexer.compare(position).await } else { indexer.follow(position, changed).await };
+        match done {
+            Ok(wrote) => {
+                (everything, indexer.failures) = (false, 0);
+                service.search.mark_caught_up(position, looked);
+                if wrote {
+                    let took = looked.elapsed();
+                    tokio::time::sleep((2 * took).clamp(COMMITS_APART, COMMITS_APART_MAX)).await;
+                }
+            }
+            Err(error) => {
+                tracing::error!(%error, "failed to write the search index, retrying");
+                everything = true;
+                indexer.failures += 1;
+                tokio::time::sleep(PAUSE).await;
+            }
+        }
+        waker().await;
+    }
+}
+
+impl Indexer {
+    /// Indexes the changes. Returns whether anything was written.
+    async fn follow(&mut self, position: u64, changed: Unindexed) -> Result<bool, SearchError> {
+        let mut events = changed.events;
+        if !changed.venues.is_empty() || !changed.performers.is_empty() {
+            let touches = |event: &Event| {
+                changed.venues.contains(&event.venue) || event.performers.iter().any(|performer| changed.performers.contains(performer))
+            };
+            events.extend(self.service.catalog.read().events().filter(|event| touches(event)).map(|event| event.id));
+        }
+        let (mut upserts, mut deletes) = (Vec::new(), Vec::new());
+        for id in events {
+            match (document(&self.service, id), self.told.get(&id.0)) {
+                (None, None) => {}
+                (None, Some(_)) => deletes.push(id.0),
+                (Some(now), Some(then)) if now.fingerprints().content == then.content => {
+                    if now.fingerprints() != *then {
+                        self.owed.insert(id);
+                    }
+                }
+                (Some(now), _) => upserts.push(now),
+            }
+        }
+        let due = self.figures_at.elapsed() >= FIGURES_APART;
+        if upserts.is_empty() && deletes.is_empty() && (self.owed.is_empty() || !due) {
+            return Ok(false);
+        }
+        let figures: Vec<EventId> = self.owed.iter().copied().take(COMMIT_EVENTS_MAX).collect();
+        upserts.extend(figures.iter().filter_map(|id| document(&self.service, *id)).filter(|event| self.told.contains_key(&event.id)));
+        self.owed.retain(|id| figures.last().is_some_and(|last| id > last));
+        self.figures_at = Instant::now();
+        self.write(upserts, deletes, position).await?;
+        Ok(true)
+    }
+
+    /// Makes the index match the catalog, whatever its state. Returns whether anything was written.
+    async fn compare(&mut self, position: u64) -> Result<bool, SearchError> {
+        self.owed.clear();
+        let index = self.service.search.index.clone();
+        let is_stuck = self.failures > 0 && self.failures.is_multiple_of(FAILURES_MAX);
+        if index.needs_rebuild() || index.position() > Some(position) || is_stuck {
+            return self.build(position).await;
+        }
+        let service = Arc::clone(&self.service);
+        let compared = tokio::task::spawn_blocking(move || -> Result<_, SearchError> {
+            let told: Indexed = index.fingerprints()?.into_iter().collect();
+            let mut gone: BTreeSet<u128> = told.keys().copied().collect();
+            let mut upserts = Vec::new();
+            for event in documents(&service) {
+                gone.remove(&event.id);
+                if told.get(&event.id) != Some(&event.fingerprints()) {
+                    upserts.push(event);
+                }
+                if upserts.len() > DIFFERENCES_MAX {
+                    return Ok(None);
+                }
+            }
+            Ok(Some((told, upserts, gone.into_iter().collect::<Vec<_>>())))
+        });
+        match joined(compared).await? {
+            None => self.build(position).await,
+            Some((told, upserts, deletes)) => {
+                self.told = told;
+                let wrote = !upserts.is_empty() || !deletes.is_empty();
+                if wrote {
+                    self.write(upserts, deletes, position).await?;
+                }
+                Ok(wrote)
+            }
+        }
+    }
+
+    /// Rebuilds the index. The old one serves until the new one is complete.
+    async fn build(&mut self, position: u64) -> Result<bool, SearchError> {
+        let service = Arc::clone(&self.service);
+        let built = tokio::task::spawn_blocking(move || -> Result<Indexed, SearchError> {
+            let mut told = Indexed::new();
+            let events = documents(&service).inspect(|event| {
+                told.insert(event.id, event.fingerprints());
+            });
+            service.search.index.replace(events, position)?;
+            Ok(told)
+        });
+        self.told = joined(built).await?;
+        Ok(true)
+    }
+
+    async fn write(&mut self, upserts: Vec<EventDoc>, deletes: Vec<u128>, position: u64) -> Result<(), SearchError> {
+        let index = self.service.search.index.clone();
+        let prints: Vec<(u128, Fingerprints)> = upserts.iter().map(|event| (event.id, event.fingerprints())).collect();
+        let gone = deletes.clone();
+        let written = tokio::task::spawn_blocking(move || {
+            // Until the last part is written, the index keeps its old position.
+            let before = index.position().unwrap_or(0);
+            let (mut upserts, mut deletes) = (upserts, deletes);
+            while upserts.len() > COMMIT_EVENTS_MAX {
+                let rest = upserts.split_off(COMMIT_EVENTS_MAX);
+                index.apply(std::mem::replace(&mut upserts, rest), std::mem::take(&mut deletes), before)?;
+            }
+            index.apply(upserts, deletes, position)
+        });
+        joined(written).await?;
+        self.told.extend(prints);
+        for id in gone {
+            self.told.remove(&id);
+        }
+        Ok(())
+    }
+}
+
+async fn joined<T>(task: tokio::task::JoinHandle<Result<T, SearchError>>) -> Result<T, SearchError> {
+    task.await.unwrap_or_else(|error| Err(SearchError::Index(error.to_string())))
+}
+
+/// All events that searches can find, each in its state when the iterator reaches it. The catalog is locked for a limited number at a time.
+fn documents(service: &Service) -> impl Iterator<Item = EventDoc> + '_ {
+    let mut last = None;
+    std::iter::from_fn(move || {
+        let ids: Vec<EventId> = {
+            let catalog = service.catalog.read();
+            match last {
+                None => catalog.events().take(LOOK_EVENTS).map(|event| event.id).collect(),
+                Some(last) => catalog.events_after(last).take(LOOK_EVENTS).map(|event| event.id).collect(),
+            }
+        };
+        last = ids.last().copied();
+        last.map(|_| ids.into_iter().filter_map(|id| document(service, id)).collect::<Vec<_>>())
+    })
+    .flatten()
+}
+
+/// The indexed form of an event; `None` if searches must not find it.
+fn document(service: &Service, id: EventId) -> Option<EventDoc> {
+    // The index is not updated when a sale opens by time, so it stores that time.
+    let on_sale_from_us = service.sale_view(id).and_then(|sale| match sale.stage {
+        SaleStage::OnSale => Some(0),
+        SaleStage::Scheduled => sale.until.map(|at| at.0),
+        _ => None,
+    });
+    let catalog = service.catalog.read();
+    let event = catalog.event(id).filter(|event| event.status == EventStatus::Published)?;
+    Some(EventDoc { on_sale_from_us, ..describe(&catalog, event) })
+}
+
+fn describe(catalog: &CatalogLedger, event: &Event) -> EventDoc {
+    let venue = catalog.venue(event.venue);
+    let summary = catalog.summary(event.id);
+    let text = |of: fn(&boxoffice_ledger::command::Venue) -> &String| venue.map(of).cloned().unwrap_or_default();
+    // An event without a date comes last, and is not found under its old one.
+    let start = event.expected_start();
+    EventDoc {
+        id: event.id.0,
+        name: event.name.clone(),
+        description: event.description.clone(),
+        performers: event.performers.iter().filter_map(|id| catalog.performer(*id)).map(|performer| performer.name.clone()).collect(),
+        performer_ids: event.performers.iter().map(|id| id.0).collect(),
+        venue: text(|venue| &venue.name),
+        venue_id: event.venue.0,
+        city: text(|venue| &venue.city),
+        country: text(|venue| &venue.country),
+        category: event.category.clone(),
+        starts_at_us: start.0,
+        starts_local_us: venue.map_or(start, |venue| local_time(start, &venue.time_zone)).0,
+        over_at_us: event.over_at().0,
+        day: venue.filter(|_| !event.is_undated).map_or_else(LocalDay::default, |venue| local_day(start.0, &venue.time_zone)),
+        currency: event.terms.currency.letters(),
+        from_price: summary.and_then(|summary| summary.from_price),
+        availability: summary
+            .map_or(Availability::SoldOut, |summary| Availability::of(summary.available, venue.map_or(0, |venue| venue.capacity))),
+        on_sale_from_us: None,
+        popularity: summary.map_or(0, |summary| u64::from(summary.sold)),
+    }
+}
+
+/// The date at a moment in a time zone. For a zone that this node does not know, it is that in UTC.
+pub fn local_day(at_us: u64, time_zone: &str) -> LocalDay {
+    let zone = jiff::tz::TimeZone::get(time_zone).unwrap_or(jiff::tz::TimeZone::UTC);
+    let Some(at) = i64::try_from(at_us).ok().and_then(|at| jiff::Timestamp::from_microsecond(at).ok()) else {
+        return LocalDay::default();
+    };
+    let at = at.to_zoned(zone);
+    let small = |number: i8| u8::try_from(number).unwrap_or(0);
+    LocalDay {
+        year: u16::try_from(at.year()).unwrap_or(0),
+        month: small(at.month()),
+        day: small(at.day()),
+        weekday: small(at.weekday().to_monday_one_offset()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn dates_are_local_to_the_venue() {
+        // Midnight in Berlin on Sunday 2026-06-14 is still Saturday in New York.
+        let at = 1_781_388_000_000_000;
+        assert_eq!(local_day(at, "Europe/Berlin"), LocalDay { year: 2026, month: 6, day: 14, weekday: 7 });
+        assert_eq!(local_day(at, "America/New_York"), LocalDay { year: 2026, month: 6, day: 13, weekday: 6 });
+        assert_eq!(local_day(at, "Nowhere/Land"), LocalDay { year: 2026, month: 6, day: 13, weekday: 6 });
+        assert_eq!(local_day(u64::MAX, "Europe/Berlin"), LocalDay::default());
+    }
+}

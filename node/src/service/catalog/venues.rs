@@ -1,0 +1,312 @@
+//! Venues with their seating plans, and performers.
+
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use boxoffice_api::backend::{
+    BackendResult, Caller, Catalog, Context, Failure, Freshness, Page, PerformerInput, Read, SaleRound, SaleStage, SeatMap, SectionCount,
+    VenueInput, WriteContext, Written,
+};
+use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_cluster_config::limits::{PLAN_BYTES_MAX, PLAN_CHUNK_BYTES};
+use boxoffice_ledger::catalog::CatalogLedger;
+use boxoffice_ledger::command::{BlobChunk, CatalogCommand, Event, EventStatus, Performer, Role, Venue};
+use boxoffice_ledger::ids::{EventId, PerformerId, PlanHash, Slot, UserId, VenueId};
+use boxoffice_ledger::model::plan::Plan;
+use boxoffice_ledger::model::plan::encode_plan;
+use boxoffice_ledger::outcome::CatalogOutcome;
+use parking_lot::MutexGuard;
+
+use super::events::{bad_cursor, check_role, invalid};
+use super::import::names::place;
+use crate::mail::templates;
+use crate::new_id;
+use crate::service::{Applied, Names, Service, audited, refused};
+
+/// The slot in the ids of venues and performers, which are all in the catalog.
+const CATALOG_SLOT: Slot = Slot::new(0);
+
+#[async_trait]
+impl Catalog for Service {
+    async fn seat_map(&self, cx: Context, id: EventId) -> BackendResult<Read<SeatMap>> {
+        self.seat_map_after(cx, id, None).await?.ok_or(Failure::NotFound("event"))
+    }
+
+    async fn layout(&self, cx: Context, hash: PlanHash) -> BackendResult<Arc<Plan>> {
+        let found = self.find(cx, &self.catalog, |catalog| catalog.plan(hash).map(|index| Arc::clone(index.plan()))).await?;
+        found.map(|found| found.value).ok_or(Failure::NotFound("layout"))
+    }
+
+    async fn venues(&self, cx: Context, limit: usize, cursor: Option<&str>) -> BackendResult<Read<Page<Arc<Venue>>>> {
+        let after = cursor.map(|text| VenueId::parse(text).map_err(|_| bad_cursor())).transpose()?;
+        let rest = |catalog: &CatalogLedger| {
+            let rest = catalog.venues().skip_while(|venue| after.is_some_and(|after| venue.id <= after));
+            rest.take(limit + 1).cloned().map(Arc::new).collect::<Vec<_>>()
+        };
+        let venues = self.read(cx, &self.catalog, rest).await?;
+        Ok(venues.map(|venues| page_of(venues, limit, |venue| venue.id.to_string())))
+    }
+
+    async fn venue(&self, cx: Context, id: VenueId) -> BackendResult<Read<Arc<Venue>>> {
+        let found = self.find(cx, &self.catalog, |catalog| catalog.venue(id).cloned().map(Arc::new)).await?;
+        found.ok_or(Failure::NotFound("venue"))
+    }
+
+    async fn put_venue(
+        &self,
+        write: WriteContext,
+        target: Option<(VenueId, u64)>,
+        input: VenueInput,
+    ) -> BackendResult<Written<Arc<Venue>>> {
+        let WriteContext { cx, caller, .. } = write;
+        check_role(caller, Role::Coordinator)?;
+        let before = match target {
+            Some((id, version)) => Venue { version, ..self.own_venue(cx, caller, id).await? },
+            None => blank_venue(caller),
+        };
+        let venue = changed_venue(before.clone(), input)?;
+        if venue.version != 0 && venue != before {
+            self.check_not_shown_elsewhere(caller, |event| event.venue == venue.id)?;
+        }
+        self.put_venue_entry(write, venue).await
+    }
+
+    async fn propose_correction(&self, cx: Context, caller: Caller, id: VenueId, text: String) -> BackendResult<()> {
+        let venue = self.venue(cx, id).await?.value;
+        let owner = match venue.owner {
+            Some(owner) => self.account_now(cx, owner).await?,
+            None => None,
+        };
+        let owner = owner.ok_or(Failure::Forbidden("only operators can change this venue: ask them"))?;
+        let from = self.account_now(cx, caller.user).await?;
+        let from = from.as_ref().map_or("The cluster's staff", |account| &account.email);
+        let message = templates::correction(owner.email.to_string(), &venue.name, from, &text);
+        self.mailer.send(message).await.map_err(|_| Failure::Overloaded(5000))
+    }
+
+    /// Writes the chunks of the plan first, then the venue with the plan's hash.
+    async fn put_plan(&self, write: WriteContext, id: VenueId, plan: Plan) -> BackendResult<Written<Arc<Venue>>> {
+        let WriteContext { cx, caller, .. } = write;
+        check_role(caller, Role::Coordinator)?;
+        let venue = self.own_venue(cx, caller, id).await?;
+        let hash = self.store_plan(cx, &plan).await?;
+        self.put_venue_entry(write, Venue { plan: Some(hash), capacity: plan.capacity(), ..venue }).await
+    }
+
+    async fn store_plan(&self, cx: Context, plan: &Plan) -> BackendResult<PlanHash> {
+        let bytes = encode_plan(plan);
+        if bytes.len() > PLAN_BYTES_MAX {
+            return Err(invalid("", "plan_too_large", "the plan is larger than 16 MiB when encoded"));
+        }
+        let hash = PlanHash(*blake3::hash(&bytes).as_bytes());
+        if self.catalog.read().plan(hash).is_none() {
+            for chunk in chunks(hash, &bytes) {
+                let applied = self.write::<CatalogLedger>(cx, CATALOG, &CatalogCommand::PlanChunk(chunk)).await?;
+                if let CatalogOutcome::Rejected(rejection) = applied.outcome {
+                    return refused(rejection, applied.revision, applied.replayed);
+                }
+            }
+        }
+        Ok(hash)
+    }
+
+    async fn find_venue(&self, cx: Context, caller: Caller, name: &str, city: &str) -> BackendResult<Option<Arc<Venue>>> {
+        self.fresh(cx, CATALOG).await?;
+        let wanted = place(name, city);
+        let id = self.current_names().venue(&wanted, owner_of_new(caller), self.single_organiser);
+        // The index keeps former names.
+        let venue = id.and_then(|id| self.catalog.read().venue(id).cloned());
+        Ok(venue.filter(|venue| place(&venue.name, &venue.city) == wanted).map(Arc::new))
+    }
+
+    async fn performers(&self, cx: Context, limit: usize, cursor: Option<&str>) -> BackendResult<Read<Page<Arc<Performer>>>> {
+        let after = cursor.map(|text| PerformerId::parse(text).map_err(|_| bad_cursor())).transpose()?;
+        let rest = |catalog: &CatalogLedger| {
+            let rest = catalog.performers().skip_while(|one| after.is_some_and(|after| one.id <= after));
+            rest.take(limit + 1).cloned().map(Arc::new).collect::<Vec<_>>()
+        };
+        let performers = self.read(cx, &self.catalog, rest).await?;
+        Ok(performers.map(|performers| page_of(performers, limit, |performer| performer.id.to_string())))
+    }
+
+    async fn performer(&self, cx: Context, id: PerformerId) -> BackendResult<Read<Arc<Performer>>> {
+        let found = self.find(cx, &self.catalog, |catalog| catalog.performer(id).cloned().map(Arc::new)).await?;
+        found.ok_or(Failure::NotFound("performer"))
+    }
+
+    async fn put_performer(
+        &self,
+        write: WriteContext,
+        target: Option<(PerformerId, u64)>,
+        input: PerformerInput,
+    ) -> BackendResult<Written<Arc<Performer>>> {
+        let WriteContext { cx, caller, request } = write;
+        check_role(caller, Role::Coordinator)?;
+        let mut performer = match target {
+            Some((id, version)) => {
+                let performer = Performer::clone(&self.performer(cx, id).await?.value);
+                self.check_manages(caller, performer.owner, "this performer belongs to another organiser")?;
+                Performer { version, ..performer }
+            }
+            None => Performer {
+                id: PerformerId::new(new_id::now_ms(), CATALOG_SLOT, new_id::entropy()),
+                name: String::new(),
+                genre: String::new(),
+                owner: owner_of_new(caller),
+                version: 0,
+            },
+        };
+        let shown = (performer.name.clone(), performer.genre.clone());
+        performer.name = input.name.unwrap_or(performer.name);
+        performer.genre = input.genre.unwrap_or(performer.genre);
+        if performer.version != 0 && shown != (performer.name.clone(), performer.genre.clone()) {
+            self.check_not_shown_elsewhere(caller, |event| event.performers.contains(&performer.id))?;
+        }
+        let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::PutPerformer { request, performer }));
+        let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
+        let id = PerformerId(self.wait_for_stored(cx, &applied).await?);
+        let performer = self.catalog.read().performer(id).cloned().map(Arc::new).ok_or(Failure::Unknown)?;
+        Ok(applied.written(performer))
+    }
+}
+
+impl Service {
+    /// The names of all venues and performers that this node knows.
+    pub(super) fn current_names(&self) -> MutexGuard<'_, Names> {
+        let mut names = self.names.lock();
+        names.refresh(&self.catalog.read());
+        names
+    }
+
+    /// A venue that the caller may change.
+    async fn own_venue(&self, cx: Context, caller: Caller, id: VenueId) -> BackendResult<Venue> {
+        let venue = Venue::clone(&self.venue(cx, id).await?.value);
+        self.check_manages(
+            caller,
+            venue.owner,
+            "this venue belongs to another organiser: suggest a correction with POST /venue/{id}/correction",
+        )?;
+        Ok(venue)
+    }
+
+    fn check_manages(&self, caller: Caller, owner: Option<UserId>, detail: &'static str) -> BackendResult<()> {
+        if self.manages(caller, owner) { Ok(()) } else { Err(Failure::Forbidden(detail)) }
+    }
+
+    /// Refuses a change that is visible on the public pages of events that the caller does not manage.
+    fn check_not_shown_elsewhere(&self, caller: Caller, shows: impl Fn(&Event) -> bool) -> BackendResult<()> {
+        let now = self.clock();
+        let is_others =
+            |event: &Event| !self.manages(caller, Some(event.owner)) && event.status == EventStatus::Published && event.over_at() > now;
+        if self.catalog.read().events().any(|event| shows(event) && is_others(event)) {
+            return Err(Failure::Forbidden("events of other organisers use this: ask an operator to change it"));
+        }
+        Ok(())
+    }
+
+    pub(super) async fn put_venue_entry(&self, write: WriteContext, venue: Venue) -> BackendResult<Written<Arc<Venue>>> {
+        let WriteContext { cx, caller, request } = write;
+        let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::PutVenue { request, venue }));
+        let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
+        let id = VenueId(self.wait_for_stored(cx, &applied).await?);
+        let venue = self.catalog.read().venue(id).cloned().map(Arc::new).ok_or(Failure::Unknown)?;
+        Ok(applied.written(venue))
+    }
+
+    /// The id of a stored object, once this node has applied the write.
+    pub async fn wait_for_stored(&self, cx: Context, applied: &Applied<CatalogOutcome>) -> BackendResult<u128> {
+        match &applied.outcome {
+            CatalogOutcome::Stored { id, .. } => {
+                // A node that is behind would respond with the object as it was before. The retry gets the new one.
+                self.fresh(Context { freshness: Freshness::AtLeast(applied.revision), ..cx }, CATALOG)
+                    .await
+                    .map_err(|_| Failure::Unknown)?;
+                Ok(*id)
+            }
+            CatalogOutcome::Rejected(rejection) => refused(rejection.clone(), applied.revision, applied.replayed),
+            CatalogOutcome::Done => Err(Failure::Unknown),
+        }
+    }
+
+    /// The seats of an event in any shard, unless the replica that is asked has applied nothing after this index.
+    pub(super) async fn seat_map_after(&self, cx: Context, id: EventId, after: Option<u64>) -> BackendResult<Option<Read<SeatMap>>> {
+        let Read { value: Some(sale), revision, age_ms } = self.ask_event(cx, id).seat_states(id, after).await? else { return Ok(None) };
+        let plan = self.layout(Context { freshness: Freshness::Local, ..cx }, sale.layout).await?;
+        let names = plan.sections.iter().map(|section| &section.name).chain(plan.areas.iter().map(|area| &area.name));
+        let counts = names
+            .zip(sale.counts)
+            .map(|(name, count)| SectionCount {
+                section: name.clone(),
+                available: count.available,
+                held: count.held,
+                sold: count.sold,
+                capacity: count.total(),
+            })
+            .collect();
+        let value = SeatMap {
+            event: id,
+            layout: sale.layout,
+            states: Vec::from(sale.states).into(),
+            counts,
+            prices: sale.prices,
+            price_versions: sale.price_versions,
+            currency: sale.currency,
+            state: sale.state,
+            stage: SaleStage::at(sale.state, sale.opens_at, self.sale_end(id), self.clock()),
+            round: sale.round.map(|number| SaleRound { incarnation: revision.incarnation, number }),
+            plan,
+        };
+        Ok(Some(Read { value, revision, age_ms }))
+    }
+}
+
+pub(super) fn blank_venue(caller: Caller) -> Venue {
+    Venue {
+        id: VenueId::new(new_id::now_ms(), CATALOG_SLOT, new_id::entropy()),
+        name: String::new(),
+        city: String::new(),
+        country: String::new(),
+        time_zone: String::new(),
+        plan: None,
+        capacity: 0,
+        address: None,
+        owner: owner_of_new(caller),
+        version: 0,
+    }
+}
+
+pub(super) fn changed_venue(mut venue: Venue, input: VenueInput) -> BackendResult<Venue> {
+    venue.name = input.name.unwrap_or(venue.name);
+    venue.city = input.city.unwrap_or(venue.city);
+    venue.country = input.country.unwrap_or(venue.country);
+    venue.time_zone = input.time_zone.unwrap_or(venue.time_zone);
+    venue.address = input.address.or(venue.address).filter(|address| !address.is_empty());
+    if jiff::tz::TimeZone::get(&venue.time_zone).is_err() {
+        return Err(invalid("/time_zone", "unknown_time_zone", "use an IANA name such as America/New_York"));
+    }
+    Ok(venue)
+}
+
+/// The owner of a new object. What operators create belongs to all operators.
+pub(super) fn owner_of_new(caller: Caller) -> Option<UserId> {
+    (caller.role < Role::Operator).then_some(caller.user)
+}
+
+/// Splits an encoded plan into chunks, one per command.
+pub fn chunks(hash: PlanHash, bytes: &[u8]) -> impl Iterator<Item = BlobChunk> {
+    let total = u32::try_from(bytes.len()).unwrap_or(u32::MAX);
+    bytes.chunks(PLAN_CHUNK_BYTES).enumerate().map(move |(number, piece)| BlobChunk {
+        hash,
+        total,
+        offset: u32::try_from(number * PLAN_CHUNK_BYTES).unwrap_or(u32::MAX),
+        bytes: piece.to_vec(),
+    })
+}
+
+/// A page of `limit` items, from up to `limit + 1` that were read. The cursor is that of the last item.
+pub fn page_of<T>(mut items: Vec<T>, limit: usize, cursor: impl Fn(&T) -> String) -> Page<T> {
+    let more = items.len() > limit;
+    items.truncate(limit);
+    let next = if more { items.last().map(cursor) } else { None };
+    Page { items, next }
+}

@@ -1,0 +1,102 @@
+//! The status of the whole cluster. Nothing in here needs a quorum, because operators look at it during an outage.
+//!
+//! A node offers its own report to its peers as a file with a fixed name. So the request uses the connections between nodes, with their
+//! TLS and their identities, and needs neither a token nor the public addresses of the nodes.
+
+use std::time::Duration;
+
+use async_trait::async_trait;
+use boxoffice_api::backend::{BackendResult, Backups, ClusterStatus, Diagnostics, Failure, GroupHealth, NodeHealth, NodeReport, Verdict};
+use boxoffice_api::wire::Named;
+use boxoffice_cluster_config::groups::Shard;
+use boxoffice_cluster_config::ids::NodeId;
+use boxoffice_ledger::model::members::Member;
+use boxoffice_raft::peers::blobs::{BlobHash, Blobs, Piece};
+use futures::future::join_all;
+
+use crate::service::{Service, context_of_system};
+
+/// The file name of a node's report. It is no hash, and does not begin like the name of a tile or an archive file.
+const REPORT: BlobHash = *b"status of this node, as a report";
+
+/// A member that takes longer counts as unreachable.
+const TIMEOUT: Duration = Duration::from_millis(1_500);
+
+impl Service {
+    /// Asks all members at once. Members and backups are those of this node's catalog, however old it is.
+    pub(super) async fn survey_cluster(&self) -> BackendResult<ClusterStatus> {
+        self.check_bootstrapped().map_err(Failure::NotReady)?;
+        let members: Vec<_> = self.catalog.read().members().present().cloned().collect();
+        let reports = join_all(members.iter().map(|member| self.report_of(NodeId(member.node)))).await;
+        let groups = GroupHealth::of_nodes(
+            self.counts,
+            reports.iter().flatten().map(|report| (report.status.node, report.status.groups.as_slice())),
+        );
+        let backup = Backups::backups(self, context_of_system()).await?.value;
+        Ok(ClusterStatus {
+            cluster: self.cluster.0.clone(),
+            node: self.node.0,
+            verdict: Named(self.verdict(&groups)),
+            nodes: members.iter().zip(reports).map(|(member, report)| node_health(member, report)).collect(),
+            groups,
+            backup,
+        })
+    }
+
+    async fn report_of(&self, node: NodeId) -> Result<NodeReport, String> {
+        if node == self.node {
+            return Ok(self.own_report());
+        }
+        let bytes = self.raft.blob_peers().read_small(node, REPORT, TIMEOUT).await?;
+        NodeReport::decode(&bytes).ok_or_else(|| "this version cannot read its response".to_owned())
+    }
+
+    fn own_report(&self) -> NodeReport {
+        NodeReport { status: Diagnostics::status(self), not_ready: self.ready().err() }
+    }
+
+    fn verdict(&self, groups: &[GroupHealth]) -> Verdict {
+        match groups.iter().filter(|group| group.has_quorum).count() {
+            0 => Verdict::NoQuorum,
+            with_quorum if with_quorum < groups.len() => Verdict::PartialQuorum,
+            _ if self.raft.status().groups.iter().any(|group| !group.has_room) => Verdict::DisksFull,
+            _ if self.check_open().is_err() => Verdict::Restoring,
+            _ if !self.provider.takes_payments() => Verdict::NoPaymentProvider,
+            _ => Verdict::BookingsWork,
+        }
+    }
+}
+
+/// What peers can request: this node's report, and its shared files.
+#[async_trait]
+impl Blobs for Service {
+    async fn read(&self, name: BlobHash, offset: u64, bytes_max: u32) -> Option<Piece> {
+        if name != REPORT {
+            return self.shared_files.read(name, offset, bytes_max).await;
+        }
+        // The report changes all the time, so it cannot be read in pieces. It is far smaller than one.
+        let report = self.own_report().encode();
+        Some(Piece { total: report.len() as u64, data: report.into() })
+    }
+
+    async fn keep(&self, from: NodeId, name: BlobHash) -> bool {
+        self.shared_files.keep(from, name).await
+    }
+}
+
+fn node_health(member: &Member, report: Result<NodeReport, String>) -> NodeHealth {
+    let reachable = report.is_ok();
+    let (problem, version) = match report {
+        Ok(report) => (report.not_ready, Some(report.status.version)),
+        Err(why) => (Some(why), None),
+    };
+    NodeHealth {
+        node: member.node,
+        shard: Shard::from_pair(member.shard).to_string(),
+        http: member.http.clone(),
+        state: Named(member.state),
+        reachable,
+        problem,
+        version,
+    }
+}

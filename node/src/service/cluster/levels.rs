@@ -1,0 +1,30 @@
+//! Feature levels of the groups, as this node has applied them; see `boxoffice_ledger::level`.
+
+use boxoffice_api::backend::{BackendResult, Failure};
+use boxoffice_cluster_config::groups::GroupKind;
+use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_ledger::level::Level;
+use boxoffice_ledger::machine::Machine;
+
+use crate::service::Service;
+
+impl Service {
+    /// The feature level of a group. It is committed and never falls, so every member supports what it allows.
+    pub fn level(&self, group: GroupId) -> Level {
+        let level = match self.counts.kind(group) {
+            Some(GroupKind::Catalog) => Some(self.catalog.read().level()),
+            Some(GroupKind::Events) => self.events.get(&group).map(|replica| replica.read().level()),
+            Some(GroupKind::Users) => self.users.get(&group).map(|replica| replica.read().level()),
+            None => None,
+        };
+        level.unwrap_or_default()
+    }
+
+    /// Refuses a command that some members of a group may not support yet. Nothing has been sent then.
+    pub fn check_supported(&self, group: GroupId, needed: Level) -> BackendResult<()> {
+        if needed == Level::FIRST || needed <= self.level(group) {
+            return Ok(());
+        }
+        Err(Failure::Upgrading(needed.version().unwrap_or_default()))
+    }
+}

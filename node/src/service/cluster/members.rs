@@ -1,0 +1,270 @@
+//! The members of the cluster, as the catalog's registry stores them. `workers/members` then changes the groups accordingly.
+
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+use async_trait::async_trait;
+use boxoffice_api::backend::{
+    Address, BackendResult, Bootstrapped, Caller, ClusterStatus, Context, Failure, Freshness, Invited, Joined, MemberView, Membership,
+    Read, Revision, WriteContext, Written,
+};
+use boxoffice_api::wire::{self, Rfc3339};
+use boxoffice_cluster_config::groups::{CATALOG, Shard};
+use boxoffice_cluster_config::ids::{GroupId, NodeId};
+use boxoffice_ledger::catalog::CatalogLedger;
+use boxoffice_ledger::command::{CatalogCommand, Role};
+use boxoffice_ledger::ids::Request;
+use boxoffice_ledger::level::Level;
+use boxoffice_ledger::model::members::{Member, MemberCommand, MemberState};
+use boxoffice_ledger::outcome::{CatalogOutcome, Rejection};
+use boxoffice_ledger::time::{Millis, Timestamp};
+use boxoffice_raft::group::Group;
+use boxoffice_raft::group::membership::MembershipError;
+use boxoffice_raft::peers::bootstrap::BootstrapError;
+use futures::future::join_all;
+
+use super::registry::{book, voters_without};
+use crate::accounts::credentials::{Kind, Named};
+use crate::service::catalog::events::{check_role, invalid};
+use crate::service::{Applied, GroupMembers, Service, audited, refused};
+
+/// How long the list of members waits for another shard.
+const HOLDER_TIME: Duration = Duration::from_millis(1_500);
+
+#[async_trait]
+impl Membership for Service {
+    async fn bootstrap(&self, caller: Caller) -> BackendResult<Bootstrapped> {
+        check_role(caller, Role::Admin)?;
+        let cluster_id = self.raft.bootstrap().await.map_err(|error| match error {
+            BootstrapError::Refused(why) => wrong_state(self.groups.get(&CATALOG), why),
+            BootstrapError::Unavailable(why) => Failure::NotReady(why),
+        })?;
+        tracing::info!(%cluster_id, user = %caller.user, "created a new cluster");
+        Ok(Bootstrapped { cluster: self.cluster.0.clone(), cluster_id: cluster_id.to_string() })
+    }
+
+    async fn members(&self, cx: Context) -> BackendResult<Read<Vec<MemberView>>> {
+        self.check_bootstrapped().map_err(Failure::NotReady)?;
+        let (members, groups) =
+            (self.read(cx, &self.catalog, |catalog| catalog.members().clone()).await?, self.members_of_groups(cx).await);
+        let reachable = self.raft.status().reachable;
+        Ok(members.map(|members| {
+            members.all().map(|member| self.member_view(&groups, reachable.contains(&NodeId(member.node)), member)).collect()
+        }))
+    }
+
+    async fn cluster_status(&self) -> BackendResult<ClusterStatus> {
+        self.survey_cluster().await
+    }
+
+    async fn invite_member(
+        &self,
+        write: WriteContext,
+        peer: String,
+        http: String,
+        shard: Shard,
+        ttl: Millis,
+    ) -> BackendResult<Written<Invited>> {
+        let WriteContext { cx, caller, request } = write;
+        check_role(caller, Role::Admin)?;
+        let token = self.credentials.of_request(Kind::Join, Named { user: caller.user, object: 0 }, request);
+        let command = MemberCommand::Invite { request, peer, http, token: self.credentials.hash(&token), ttl, shard: shard.into() };
+        let (node, applied) = self.change_registry(cx, Some(caller), command).await?;
+        let invitation = self.catalog.read().members().get(node).and_then(|member| member.invitation.clone());
+        // When the request is repeated after the node has joined, the invitation no longer exists.
+        let expires_at = invitation.map_or(Timestamp(0), |invitation| invitation.expires_at);
+        Ok(applied.written(Invited { node, token, expires_at: Rfc3339(expires_at) }))
+    }
+
+    async fn join_cluster(&self, cx: Context, request: Request, node: u64, level: Level, token: &str) -> BackendResult<Written<Joined>> {
+        self.credentials.read(Kind::Join, token).ok_or(Failure::LinkOver)?;
+        let token = self.credentials.hash(token);
+        self.fresh(Context { freshness: Freshness::Linearizable, ..cx }, CATALOG).await?;
+        let is_theirs = |member: &Member| member.invitation.as_ref().is_some_and(|invitation| invitation.token == token);
+        let invited = self.catalog.read().members().all().find(|member| is_theirs(member)).map(|member| member.node);
+        if let Some(invited) = invited.filter(|invited| *invited != node) {
+            return Err(invalid("/node", "invalid", &format!("this token is for node {invited}")));
+        }
+        let command = MemberCommand::Join { request, token, level };
+        let (node, applied) = match self.change_registry(cx, None, command).await {
+            Err(Failure::Rejected(Rejection::NotFound { .. }, _)) => return Err(Failure::LinkOver),
+            reply => reply?,
+        };
+        let book = book(&self.catalog.read()).ok_or(Failure::Unknown)?;
+        tracing::info!(node, "node joining");
+        Ok(applied.written(Joined {
+            cluster: self.cluster.0.clone(),
+            cluster_id: self.cluster_id().ok_or(Failure::Unknown)?.to_string(),
+            node,
+            event_groups: self.counts.events,
+            user_groups: self.counts.users,
+            revision: book.revision,
+            members: book
+                .members
+                .iter()
+                .map(|(member, peer)| Address { node: member.0, peer: peer.clone(), shard: book.shard_of(*member).to_string() })
+                .collect(),
+            removed: book.removed.into_iter().map(|member| member.0).collect(),
+            level: book.level,
+        }))
+    }
+
+    async fn drain_member(&self, write: WriteContext, node: u64, drain: bool) -> BackendResult<Written<MemberView>> {
+        let WriteContext { cx, caller, request } = write;
+        check_role(caller, Role::Operator)?;
+        let command = if drain {
+            MemberCommand::Drain { request, node, groups: self.group_count() }
+        } else {
+            MemberCommand::Undrain { request, node }
+        };
+        self.moved_member(cx, caller, command).await
+    }
+
+    async fn remove_member(&self, write: WriteContext, node: u64) -> BackendResult<Written<MemberView>> {
+        let WriteContext { cx, caller, request } = write;
+        check_role(caller, Role::Admin)?;
+        self.fresh(Context { freshness: Freshness::Linearizable, ..cx }, CATALOG).await?;
+        let known = self.catalog.read().members().get(node).map(|member| member.state);
+        // A request to remove a removed node may be a retry, which gets the first reply.
+        if known.is_some_and(|state| !matches!(state, MemberState::Removed | MemberState::Invited)) {
+            self.check_removable(cx, node).await?;
+        }
+        self.moved_member(cx, caller, MemberCommand::Remove { request, node, groups: self.group_count() }).await
+    }
+
+    async fn move_leader(&self, cx: Context, caller: Caller, group: u32, node: u64) -> BackendResult<()> {
+        check_role(caller, Role::Operator)?;
+        self.fresh(cx, CATALOG).await?;
+        self.counts.kind(GroupId(group)).ok_or(Failure::NotFound("group"))?;
+        let handle = self.group(GroupId(group))?;
+        if !self.catalog.read().members().present().any(|member| member.node == node) {
+            return Err(Failure::NotFound("member"));
+        }
+        handle.hand_over(NodeId(node), true).await.map_err(|error| membership_failure(handle, error))
+    }
+
+    async fn rebalance(&self, cx: Context, caller: Caller) -> BackendResult<Vec<(u32, u64)>> {
+        check_role(caller, Role::Operator)?;
+        let mut moved = Vec::new();
+        for group in self.counts.all() {
+            moved.extend(self.ask(cx, group).rebalance().await?.value.map(|to| (group.0, to)));
+        }
+        Ok(moved)
+    }
+
+    async fn reset_time(&self, cx: Context, caller: Caller) -> BackendResult<Vec<(u32, u64)>> {
+        check_role(caller, Role::Operator)?;
+        let mut reset = Vec::new();
+        for group in self.counts.all() {
+            let ahead_us = self.ask(cx, group).reset_time().await?.value;
+            if ahead_us > 0 {
+                let ahead_ms = ahead_us / 1000;
+                tracing::warn!(%group, ahead_ms, user = %caller.user, "reset the clock of a group");
+                reset.push((group.0, ahead_ms));
+            }
+        }
+        Ok(reset)
+    }
+}
+
+impl Service {
+    /// The number of event and user groups.
+    fn group_count(&self) -> u8 {
+        u8::try_from(self.counts.events + self.counts.users).unwrap_or(u8::MAX)
+    }
+
+    /// The members of each group of which a holder responds soon. Operators look at this during an outage.
+    async fn members_of_groups(&self, cx: Context) -> BTreeMap<GroupId, GroupMembers> {
+        let cx = Context { deadline: cx.deadline.min(Instant::now() + HOLDER_TIME), ..cx };
+        let asked = self.counts.all().map(|group| async move { Some((group, self.ask(cx, group).members().await.ok()?.value)) });
+        join_all(asked).await.into_iter().flatten().collect()
+    }
+
+    fn member_view(&self, groups: &BTreeMap<GroupId, GroupMembers>, has_responded: bool, member: &Member) -> MemberView {
+        let node = member.node;
+        let count = |is_in: &dyn Fn(&GroupMembers) -> bool| groups.values().filter(|group| is_in(group)).count() as u32;
+        let unsettled = !matches!(member.state, MemberState::Invited | MemberState::Active) && !member.is_gone;
+        MemberView {
+            node,
+            peer: member.peer.clone(),
+            http: member.http.clone(),
+            shard: Shard::from_pair(member.shard).to_string(),
+            state: wire::Named(member.state),
+            gone: member.is_gone,
+            since: Rfc3339(member.since),
+            expires_at: member.invitation.as_ref().map(|invitation| Rfc3339(invitation.expires_at)),
+            reachable: node == self.node.0 || has_responded,
+            leads: count(&|group| group.leader == Some(node)),
+            votes: count(&|group| group.voters.contains(&node)),
+            learns: count(&|group| group.learners.contains(&node)),
+            note: self.settling.lock().clone().filter(|_| unsettled),
+        }
+    }
+
+    /// Changes the registry. Returns the node concerned, once this node has applied the change.
+    async fn change_registry(
+        &self,
+        cx: Context,
+        caller: Option<Caller>,
+        command: MemberCommand,
+    ) -> BackendResult<(u64, Applied<CatalogOutcome>)> {
+        let plain = CatalogCommand::Member(command);
+        let command = match caller {
+            Some(caller) => CatalogCommand::Audited(audited(cx, caller, plain)),
+            None => plain,
+        };
+        let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
+        match &applied.outcome {
+            CatalogOutcome::Stored { id, .. } => {
+                self.fresh(Context { freshness: Freshness::AtLeast(applied.revision), ..cx }, CATALOG).await?;
+                Ok((u64::try_from(*id).map_err(|_| Failure::Unknown)?, applied))
+            }
+            CatalogOutcome::Rejected(rejection) => refused(rejection.clone(), applied.revision, applied.replayed),
+            CatalogOutcome::Done => Err(Failure::Unknown),
+        }
+    }
+
+    async fn moved_member(&self, cx: Context, caller: Caller, command: MemberCommand) -> BackendResult<Written<MemberView>> {
+        let (node, applied) = self.change_registry(cx, Some(caller), command).await?;
+        let member = self.catalog.read().members().get(node).cloned().ok_or(Failure::Unknown)?;
+        let has_responded = self.raft.status().reachable.contains(&NodeId(node));
+        Ok(applied.written(self.member_view(&self.members_of_groups(cx).await, has_responded, &member)))
+    }
+
+    /// Checks that the removal of a node leaves every group with a quorum: of its current voters, which must agree to the change, and of
+    /// its future ones.
+    async fn check_removable(&self, cx: Context, node: u64) -> BackendResult<()> {
+        let groups = self.members_of_groups(cx).await;
+        let members = self.catalog.read().members().clone();
+        let reachable = self.raft.status().reachable;
+        let is_there = |voter: &NodeId| *voter == self.node || reachable.contains(voter);
+        let refuse = |detail| Err(wrong_state(self.groups.get(&CATALOG), detail));
+        for group in self.counts.all().filter(|group| members.get(node).is_some_and(|member| member.holds(group.0))) {
+            let Some(known) = groups.get(&group) else { return refuse(format!("{group} has no quorum: none of its nodes responds")) };
+            // The catalog refuses a removal that leaves no voter.
+            for voters in [known.voters.iter().copied().map(NodeId).collect(), voters_without(&members, group, node)] {
+                let silent: Vec<String> = voters.iter().filter(|voter| !is_there(voter)).map(ToString::to_string).collect();
+                if !silent.is_empty() && silent.len() * 2 >= voters.len() {
+                    return refuse(format!("{group} would have no quorum: no answer from {}", silent.join(", ")));
+                }
+            }
+        }
+        Ok(())
+    }
+}
+
+pub fn membership_failure(group: &Group, error: MembershipError) -> Failure {
+    match error {
+        MembershipError::NoLeader => Failure::NoQuorum(1000),
+        MembershipError::Failed(detail) => wrong_state(Some(group), detail),
+    }
+}
+
+fn wrong_state(group: Option<&Group>, detail: String) -> Failure {
+    let revision = group.map_or(Revision { incarnation: 0, group: CATALOG.0, index: 0 }, |group| Revision {
+        incarnation: group.incarnation(),
+        group: group.id().0,
+        index: group.applied(),
+    });
+    Failure::Rejected(Rejection::WrongState { detail }, revision)
+}

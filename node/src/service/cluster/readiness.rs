@@ -1,0 +1,113 @@
+//! Whether this node can serve clients, for load balancers. If not, the reason is meant for people.
+
+use std::time::Duration;
+
+use boxoffice_cluster_config::ids::ClusterId;
+use boxoffice_raft::group::status::{GroupStatus, NodeStatus, Role};
+use boxoffice_raft::peers::settings::Comparison;
+
+use crate::cluster::shared_settings::ESSENTIAL;
+use crate::service::Service;
+
+/// Older state misleads buyers. A smaller delay is normal under load, and each response reports it in `Boxoffice-Age-Ms`.
+const AGE_MAX: Duration = Duration::from_secs(10);
+
+impl Service {
+    /// The id of this node's cluster.
+    ///
+    /// # Errors
+    /// When the node belongs to no cluster. The error says what to do.
+    pub fn check_bootstrapped(&self) -> Result<ClusterId, String> {
+        self.cluster_id().ok_or_else(|| {
+            self.raft.status().expelled.unwrap_or_else(|| {
+                "this node belongs to no cluster: run `boxoffice cluster bootstrap` if the cluster is new, or restore a backup if its data \
+                 was lost"
+                    .into()
+            })
+        })
+    }
+
+    /// Whether this node should get traffic.
+    ///
+    /// # Errors
+    /// When it should not. The error is the reason.
+    pub fn ready(&self) -> Result<(), String> {
+        let status = self.raft.status();
+        self.check_member(&status)?;
+        if !status.writable {
+            return Err("the log of this node accepts no entries: its disk is full or too slow".into());
+        }
+        status.groups.iter().try_for_each(of_group)?;
+        self.search.why_stale(self.applied_of_catalog()).map_or(Ok(()), Err)
+    }
+
+    /// Whether this node can serve reads from its own replicas. That needs no quorum, and the replicas may be of any age.
+    ///
+    /// # Errors
+    /// When it cannot. The error is the reason.
+    pub fn ready_for_reads(&self) -> Result<(), String> {
+        let status = self.raft.status();
+        self.check_member(&status)?;
+        status.groups.iter().try_for_each(of_replica)?;
+        self.search.why_stale(self.applied_of_catalog()).map_or(Ok(()), Err)
+    }
+
+    /// Checks that this node belongs to the cluster, and is not about to leave.
+    fn check_member(&self, status: &NodeStatus) -> Result<(), String> {
+        if let Some(reason) = &status.expelled {
+            return Err(format!("the cluster refuses this node: {reason}"));
+        }
+        self.check_bootstrapped()?;
+        if self.raft.is_stopping() {
+            return Err("this node is shutting down".into());
+        }
+        status.settings.iter().try_for_each(of_setting)
+    }
+}
+
+fn of_setting(compared: &Comparison) -> Result<(), String> {
+    let Comparison { setting, differ, has_majority } = compared;
+    if differ.is_empty() || *has_majority || !ESSENTIAL.contains(&setting.as_str()) {
+        return Ok(());
+    }
+    let others: Vec<String> = differ.iter().map(ToString::to_string).collect();
+    Err(format!("{setting} in the configuration differs from its value on {}, but must be the same on all nodes", others.join(", ")))
+}
+
+/// Checks that the replica of a group can be read.
+pub fn of_replica(status: &GroupStatus) -> Result<(), String> {
+    let group = status.group;
+    if let Some(reason) = &status.halted {
+        return Err(format!("group {group} has halted on this node: {reason}"));
+    }
+    if status.role == Role::Stopped {
+        return Err(format!("this node is loading group {group} again"));
+    }
+    if status.applied_index == 0 {
+        return Err(format!("this node has no data of group {group} yet"));
+    }
+    // Without a leader, what the node has is the best that there is.
+    if status.leader.is_some() && status.age.is_none() {
+        return Err(format!("this node has not caught up with group {group} since it started"));
+    }
+    Ok(())
+}
+
+fn of_group(status: &GroupStatus) -> Result<(), String> {
+    let group = status.group;
+    if let Some(reason) = &status.halted {
+        return Err(format!("group {group} has halted on this node: {reason}"));
+    }
+    let Some(leader) = status.leader else { return Err(format!("this node knows no leader of group {group} with a quorum")) };
+    if !status.leader_responds {
+        return Err(format!("{leader}, the leader of group {group}, does not respond to this node"));
+    }
+    if !status.has_room {
+        return Err(format!("group {group} accepts no entries: the disks of too many nodes are full"));
+    }
+    match status.age {
+        Some(age) if age <= AGE_MAX => Ok(()),
+        Some(age) => Err(format!("this node's state of group {group} is {} s old", age.as_secs())),
+        None => Err(format!("this node has not caught up with group {group} since it started")),
+    }
+}

@@ -1,0 +1,119 @@
+//! What follows from the registry of members: the replicas and voters of each group, and the address book that Raft uses.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use boxoffice_cluster_config::groups::Shard;
+use boxoffice_cluster_config::ids::{GroupId, NodeId};
+use boxoffice_ledger::catalog::CatalogLedger;
+use boxoffice_ledger::machine::Machine;
+use boxoffice_ledger::model::members::{Member, MemberState, Members};
+use boxoffice_raft::peers::address_book::AddressBook;
+
+use crate::service::Service;
+
+/// Maximum number of voters in a group: any two of them may fail.
+const VOTERS_MAX: usize = 5;
+/// How often the registry is read.
+const LOOK_EVERY: Duration = Duration::from_millis(250);
+/// For this many looks after its last request to the payment provider, a node has a share of the provider's rate.
+const BUSY_LOOKS: u32 = 20;
+
+/// The voters and the members that a group should have. Every present member whose shard has the group has a replica. Of the active ones,
+/// as many vote as improve fault tolerance; each group has a different set, so that votes and leaders spread. `None` while none is active.
+pub fn target_members(members: &Members, group: GroupId) -> Option<(BTreeSet<NodeId>, BTreeSet<NodeId>)> {
+    let voters = voters(&candidates(members, group), group);
+    let holders = members.present().filter(|member| member.holds(group.0)).map(|member| NodeId(member.node));
+    (!voters.is_empty()).then(|| (voters, holders.collect()))
+}
+
+/// The active holders of a group. Their shards take turns, so that the voters of the catalog are in as many shards as possible.
+fn candidates(members: &Members, group: GroupId) -> Vec<NodeId> {
+    let mut seen = BTreeMap::<(u32, u32), u32>::new();
+    let mut turn = |member: &Member| *seen.entry(member.shard).and_modify(|count| *count += 1).or_default();
+    let holders = members.active().filter(|member| member.holds(group.0));
+    let ordered: BTreeSet<(u32, u64)> = holders.map(|member| (turn(member), member.node)).collect();
+    ordered.into_iter().map(|(_, node)| NodeId(node)).collect()
+}
+
+/// The voters that a group should have when a node is gone.
+pub fn voters_without(members: &Members, group: GroupId, gone: u64) -> BTreeSet<NodeId> {
+    let mut active = candidates(members, group);
+    active.retain(|node| node.0 != gone);
+    voters(&active, group)
+}
+
+/// An odd number of voters, because one more would tolerate no further failure. Of two nodes both vote: otherwise one would have the only
+/// copy of committed entries.
+fn voters(active: &[NodeId], group: GroupId) -> BTreeSet<NodeId> {
+    let count = match active.len() {
+        count @ 0..=2 => count,
+        count => (count - 1 + count % 2).min(VOTERS_MAX),
+    };
+    (0..count).map(|place| active[(group.0 as usize + place) % active.len()]).collect()
+}
+
+/// The address book that follows from the registry. A removed node is refused only when it is no longer in any group, so that it can hand
+/// over its leaderships. The book also has the feature level, which decides which builds may take part. `None` while the registry is empty.
+pub fn book(catalog: &CatalogLedger) -> Option<AddressBook> {
+    let (members, level) = (catalog.members(), catalog.level().0);
+    let mut book = AddressBook { revision: members.revision() + u64::from(level), level, ..AddressBook::default() };
+    for member in members.all().filter(|member| member.state != MemberState::Invited) {
+        let node = NodeId(member.node);
+        let is_refused =
+            member.is_gone || (member.state == MemberState::Removed && boxoffice_raft::testing::planted::has("refused-before-gone"));
+        if is_refused {
+            book.removed.insert(node);
+        } else {
+            book.members.insert(node, member.peer.clone());
+            book.shards.insert(node, Shard::from_pair(member.shard));
+        }
+    }
+    (!members.is_empty()).then_some(book)
+}
+
+/// Keeps this node's address book and its share of the payment provider's rate up to date with the registry. Never returns.
+pub async fn track_registry(service: Arc<Service>) {
+    let mut idle_looks = BUSY_LOOKS;
+    loop {
+        idle_looks = if service.pacer.take_used() { 0 } else { BUSY_LOOKS.min(idle_looks + 1) };
+        let busy = service.raft.calls().exchange_busy(idle_looks < BUSY_LOOKS);
+        // The other holders of this node's events get busy at the same moment as it does, so they always count.
+        let is_neighbour = |member: &Member| service.events.keys().any(|group| member.holds(group.0));
+        let has_share = |member: &Member| member.node == service.node.0 || is_neighbour(member) || busy.contains(&NodeId(member.node));
+        let book = {
+            let catalog = service.catalog.read();
+            service.pacer.set_nodes(catalog.members().active().filter(|member| has_share(member)).count());
+            book(&catalog)
+        };
+        if let Some(book) = book {
+            service.raft.set_book(book);
+        }
+        tokio::time::sleep(LOOK_EVERY).await;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn nodes(count: u64) -> Vec<NodeId> {
+        (1..=count).map(NodeId).collect()
+    }
+
+    #[test]
+    fn the_number_of_voters_is_right_and_votes_spread() {
+        for (count, expected) in [(1, 1), (2, 2), (3, 3), (4, 3), (5, 5), (6, 5), (7, 5), (9, 5)] {
+            let mut votes: BTreeMap<NodeId, u32> = BTreeMap::new();
+            for group in 0..60 {
+                let voters = voters(&nodes(count), GroupId(group));
+                assert_eq!(voters.len(), expected, "of {count}");
+                voters.into_iter().for_each(|node| *votes.entry(node).or_default() += 1);
+            }
+            let (least, most) = (votes.values().min().unwrap(), votes.values().max().unwrap());
+            assert!(votes.len() as u64 == count && most - least <= expected as u32, "{votes:?}");
+        }
+        assert!(voters(&[], GroupId(3)).is_empty());
+    }
+}

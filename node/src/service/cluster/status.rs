@@ -1,0 +1,86 @@
+//! The state of this node, for operators and load balancers.
+
+use boxoffice_api::backend::{BackendResult, Diagnostics, Digest, Failure, GroupView, Measure, NodeView};
+use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_ledger::level::Level;
+
+use crate::cluster::inspect::check::kind_name;
+use crate::service::Service;
+
+impl Diagnostics for Service {
+    fn digest(&self, group: u32, index: Option<u64>) -> BackendResult<Digest> {
+        let handle = self.groups.get(&GroupId(group)).ok_or(Failure::NotFound("group"))?;
+        let index = index.unwrap_or_else(|| handle.applied());
+        let digest = handle.digest_at(index).ok_or(Failure::NotFound("digest"))?;
+        Ok(Digest::new(group, index, digest))
+    }
+
+    fn status(&self) -> NodeView {
+        let status = self.raft.status();
+        let groups = status.groups.iter().map(|group| GroupView {
+            group: group.group.0,
+            kind: kind_name(self.counts.kind(group.group)).into(),
+            role: group.role.into_str().into(),
+            leader: group.leader.map(|node| node.0),
+            term: group.term,
+            applied: group.applied_index,
+            last: group.last_index,
+            ahead_ms: group.ahead_us / 1000,
+        });
+        let used = process();
+        NodeView {
+            node: self.node.0,
+            cluster: self.cluster.0.clone(),
+            cluster_id: self.cluster_id().map(|id| id.to_string()),
+            shard: self.shard.to_string(),
+            event_groups: self.counts.events,
+            user_groups: self.counts.users,
+            groups: groups.collect(),
+            log_fsyncs: status.log.fsyncs,
+            log_bytes: status.log.frame_bytes,
+            cpu_us: used.cpu_us,
+            memory_bytes: used.resident_bytes,
+            search_index: self.search.indexed_upto(),
+            live_sockets: 0,
+            version: env!("CARGO_PKG_VERSION").into(),
+            feature_level: self.level(CATALOG).0,
+            feature_level_supported: Level::newest().0,
+            writable: status.writable,
+            expelled: status.expelled,
+        }
+    }
+
+    fn measures(&self) -> Vec<Measure> {
+        self.measures()
+    }
+
+    fn ready(&self) -> Result<(), String> {
+        self.ready()
+    }
+
+    fn ready_for_reads(&self) -> Result<(), String> {
+        self.ready_for_reads()
+    }
+}
+
+/// Resources that the process uses, from /proc. All zero on other systems.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Process {
+    /// User and system time in microseconds (the kernel counts in ticks of 10 ms).
+    pub cpu_us: u64,
+    /// Resident memory.
+    pub resident_bytes: u64,
+    /// Open files and sockets.
+    pub open_files: u64,
+}
+
+pub fn process() -> Process {
+    let Ok(stat) = std::fs::read_to_string("/proc/self/stat") else { return Process::default() };
+    // The second field is the name in parentheses, which may contain spaces. So count from its end.
+    let fields: Vec<u64> = stat.rsplit_once(") ").map_or("", |(_, rest)| rest).split(' ').map(|field| field.parse().unwrap_or(0)).collect();
+    let ticks: u64 = fields.iter().skip(11).take(2).sum();
+    let pages = fields.get(21).copied().unwrap_or(0);
+    let open_files = std::fs::read_dir("/proc/self/fd").map_or(0, |files| files.count() as u64);
+    Process { cpu_us: ticks * 10_000, resident_bytes: pages * 4096, open_files }
+}

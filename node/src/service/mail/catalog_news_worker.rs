@@ -1,0 +1,89 @@
+//! Informs user groups about changes in the catalog that people get an e-mail about: an event's new start, name, performer or venue, and
+//! disabled webhooks. Runs on the leader of the catalog. Each step can be repeated.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_ledger::accounts::AccountLedger;
+use boxoffice_ledger::catalog::CatalogLedger;
+use boxoffice_ledger::command::{AccountCommand, CatalogCommand, Event};
+use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::model::webhooks::{Webhook, WebhookCommand};
+use boxoffice_ledger::outcome::AccountOutcome;
+use boxoffice_ledger::time::Timestamp;
+
+use crate::new_id::request;
+use crate::service::workers::{PAUSE, context, leads_catalog, wait_for_work, write};
+use crate::service::{Service, linearizable};
+
+/// Minimum time between two notices about the same event, so that a coordinator who edits it several times causes few e-mails.
+const QUIET: Duration = Duration::from_secs(600);
+/// The same before a notice of a new date, which people must know before they set out. It doubles with each notice.
+const QUIET_FOR_DATES: Duration = Duration::from_secs(10);
+
+/// The last notice about an event.
+struct LastNotice {
+    at: Instant,
+    /// The time that must pass before a notice of a new date.
+    quiet: Duration,
+    was_undated: bool,
+}
+
+pub async fn run(service: Arc<Service>) {
+    let mut told = BTreeMap::<EventId, LastNotice>::new();
+    loop {
+        tokio::time::sleep(PAUSE).await;
+        wait_for_work(service.feed.wakers(CATALOG).map(|wakers| &wakers.catalog)).await;
+        let changed: Vec<Event> =
+            if leads_catalog(&service) { service.catalog.read().unannounced_events().cloned().collect() } else { Vec::new() };
+        told.retain(|_, last| last.at.elapsed() < QUIET);
+        for event in changed {
+            let Some(known_start) = event.known_start else { continue };
+            let has_same_date = |last: &LastNotice| known_start == event.starts_at && last.was_undated == event.is_undated;
+            if told.get(&event.id).is_some_and(|last| has_same_date(last) || last.at.elapsed() < last.quiet) {
+                continue;
+            }
+            if tell(&service, &event, known_start).await.is_none() {
+                tracing::warn!(event = %event.id, "some ticket holders cannot be notified of a change yet, retrying");
+            } else {
+                let quiet = told.get(&event.id).map_or(QUIET_FOR_DATES, |last| last.quiet * 2);
+                told.insert(event.id, LastNotice { at: Instant::now(), quiet, was_undated: event.is_undated });
+            }
+        }
+        let disabled: Vec<Arc<Webhook>> =
+            if leads_catalog(&service) { service.catalog.read().webhooks().unannounced().cloned().collect() } else { Vec::new() };
+        for webhook in disabled {
+            if notify_owner(&service, &webhook).await.is_none() {
+                tracing::warn!(webhook = %webhook.id, "the owner of a disabled webhook cannot be notified yet, retrying");
+            }
+        }
+    }
+}
+
+/// Queues an e-mail to the owner of a webhook that was disabled.
+async fn notify_owner(service: &Service, webhook: &Webhook) -> Option<()> {
+    let given_up_at = webhook.untold?;
+    let request = request(b"boxoffice 2026 webhook disabled", webhook.id.0, &given_up_at.0.to_le_bytes());
+    let command = AccountCommand::WebhookDisabled { request, user: webhook.owner, webhook: webhook.id };
+    let queued = service.write_account(context(), webhook.owner, &command).await.ok()?;
+    if queued.outcome != AccountOutcome::Done {
+        return None;
+    }
+    tracing::warn!(webhook = %webhook.id, "webhook disabled after three days without a successful delivery");
+    let told = CatalogCommand::Webhook(WebhookCommand::Told { webhook: webhook.id, given_up_at });
+    write::<CatalogLedger>(service, CATALOG, &told).await.ok().map(drop)
+}
+
+async fn tell(service: &Service, event: &Event, known_start: Timestamp) -> Option<()> {
+    // A buyer whose ticket arrives in their group after the change would get no notice of it.
+    service.ask_event(linearizable(context()), event.id).await_deliveries().await.ok()?;
+    let request = request(b"boxoffice 2026 event changed", event.id.0, &event.news.to_le_bytes());
+    for group in service.counts.user_groups() {
+        let command = AccountCommand::EventChanged { request, event: event.id, known_start, starts_at: event.starts_at };
+        write::<AccountLedger>(service, group, &command).await.ok()?;
+    }
+    let told = CatalogCommand::Told { event: event.id, news: event.news };
+    write::<CatalogLedger>(service, CATALOG, &told).await.ok().map(drop)
+}

@@ -1,0 +1,113 @@
+//! The metrics of what the cluster delivers to people outside: e-mails, and the calls of organisers' webhooks. Except for requested links
+//! and the tries, they come from the ledgers. So all holders report them, and a restart does not reset an age.
+
+use std::sync::Arc;
+
+use boxoffice_api::backend::{Measure, Sample};
+use boxoffice_ledger::command::Mail;
+use boxoffice_ledger::model::webhooks::Webhook;
+use boxoffice_ledger::time::Timestamp;
+
+use crate::service::Service;
+use crate::service::changes::webhooks::allows_calls;
+
+/// The e-mails in a queue.
+#[derive(Default)]
+struct Unsent {
+    count: usize,
+    /// The age of the oldest one, in seconds; 0 if there is none.
+    age_s: f64,
+}
+
+impl Unsent {
+    fn add(&mut self, count: usize, age_us: u64) {
+        self.count += count;
+        self.age_s = self.age_s.max(age_us as f64 / 1e6);
+    }
+}
+
+impl Service {
+    pub fn of_deliveries(&self) -> Vec<Measure> {
+        let (count, since) = *self.mail_stats.links.lock();
+        let queues = [
+            ("transactional", self.unsent_notices(Mail::Transactional)),
+            ("bulk", self.unsent_notices(Mail::Bulk)),
+            ("guests", self.unsent_to_guests()),
+            ("links", Unsent { count, age_s: since.map_or(0.0, |since| since.elapsed().as_secs_f64()) }),
+        ];
+        let by_queue = |value: fn(&Unsent) -> f64| queues.iter().map(|(name, unsent)| labelled("queue", name, value(unsent))).collect();
+        let tries = self.mail_stats.tries().map(|(result, count)| labelled("result", result, count));
+        let mut all = vec![
+            Measure::gauges("emails_unsent", "E-mails that wait to be sent", by_queue(|unsent| unsent.count as f64)),
+            Measure::gauges(
+                "email_unsent_age_seconds",
+                "Age of the oldest unsent e-mail; 0 if there is none",
+                by_queue(|unsent| unsent.age_s),
+            ),
+            Measure::counters("email_tries", "Tries of this node to send an e-mail; those that failed are repeated", tries.into()),
+        ];
+        all.extend(self.of_webhooks());
+        all
+    }
+
+    fn unsent_notices(&self, mail: Mail) -> Unsent {
+        let mut unsent = Unsent::default();
+        for (group, replica) in &self.users {
+            let (now, accounts) = (self.steady(*group), replica.read());
+            let mut waiting = accounts.notices().waiting(mail);
+            let count = waiting.len();
+            unsent.add(count, waiting.next().map_or(0, |oldest| now.0.saturating_sub(oldest.queued_at.0)));
+        }
+        unsent
+    }
+
+    fn unsent_to_guests(&self) -> Unsent {
+        let (now, mut unsent) = (self.clock(), Unsent::default());
+        for replica in self.users.values() {
+            let accounts = replica.read();
+            for (user, orders, _) in accounts.unmailed_guests() {
+                let unmailed = orders.saturating_sub(accounts.user(user).map_or(0, |guest| guest.invited));
+                let oldest = accounts.orders_of(user, None).take(unmailed as usize).map(|order| order.confirmed_at).min();
+                unsent.add(1, oldest.map_or(0, |oldest| now.0.saturating_sub(oldest.0)));
+            }
+        }
+        unsent
+    }
+
+    fn of_webhooks(&self) -> [Measure; 2] {
+        let hooks: Vec<_> = {
+            let catalog = self.catalog.read();
+            let hooks = catalog.webhooks();
+            let failing_since = |id| hooks.cursors(id).map(|cursor| cursor.failing_since).filter(|since| *since > Timestamp(0)).min();
+            hooks
+                .all()
+                .filter(|hook| self.has_group(self.user_group(hook.owner)))
+                .map(|hook| (Arc::clone(hook), failing_since(hook.id)))
+                .collect()
+        };
+        let (now, mut failing, mut working) = (self.clock(), Vec::new(), 0_usize);
+        // The catalog must not be locked here: a thread that locks accounts before the catalog would cause a deadlock.
+        let is_allowed = |hook: &Webhook| {
+            self.accounts(self.user_group(hook.owner)).is_ok_and(|accounts| allows_calls(accounts.read().user(hook.owner), hook))
+        };
+        for (hook, since) in hooks.iter().filter(|(hook, _)| hook.active && is_allowed(hook)) {
+            match since {
+                Some(since) => failing.push(labelled("webhook", &hook.id.to_string(), now.since(*since).0 as f64 / 1e3)),
+                None => working += 1,
+            }
+        }
+        let states = [("working", working), ("failing", failing.len()), ("disabled", hooks.len() - working - failing.len())];
+        [
+            Measure::gauges(
+                "webhooks",
+                "Webhooks of organisers",
+                states.map(|(state, count)| labelled("state", state, count as f64)).into(),
+            ),
+            Measure::gauges("webhook_failing_seconds", "For how long the calls of an organiser's webhook have been failing", failing),
+        ]
+    }
+}
+
+fn labelled<T>(name: &'static str, label: &str, value: T) -> Sample<T> {
+    Sample { labels: vec![(name, label.to_owned())], value }
+}

@@ -1,0 +1,218 @@
+//! Writes the e-mails of the notification queue from the present state of the ledgers.
+
+use std::sync::Arc;
+
+use boxoffice_api::backend::{BackendResult, Context, EventView, Failure, TicketView};
+use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_ledger::accounts::{AccessEnded, Account, News, Notice};
+use boxoffice_ledger::command::{Event, EventStatus, Role};
+use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
+use boxoffice_ledger::limits::HOLD_ITEMS_MAX;
+use boxoffice_ledger::model::members::MemberState;
+use boxoffice_ledger::model::plan::Plan;
+use boxoffice_ledger::model::tickets::TicketRecord;
+use boxoffice_ledger::model::webhooks::Webhook;
+use boxoffice_ledger::states::HoldState;
+
+use crate::mail::notices::RefundedBy;
+use crate::mail::{Email, MailedTicket, SendError, incidents, notices, templates};
+use crate::process::blocking::blocking;
+use crate::service::changes::webhooks::allows_calls;
+use crate::service::{Service, context_of_system, linearizable};
+
+/// Maximum number of items in an e-mail about what was set up with an account.
+const LISTED_MAX: usize = 30;
+/// Maximum number of codes in an e-mail: those of the largest order.
+const MAILED_TICKETS_MAX: usize = HOLD_ITEMS_MAX as usize;
+
+impl Service {
+    /// Sends the e-mail for a notice of a group. Returns false if it is not needed any more.
+    pub async fn mail_notice(&self, group: GroupId, notice: &Notice) -> Result<bool, SendError> {
+        let is_guest = self.accounts(group)?.read().user(notice.user).is_some_and(|account| account.role == Role::Guest);
+        // A guest gets the same content in the e-mail with the link to their tickets.
+        if is_guest && matches!(notice.news, News::Ordered(_)) {
+            return Ok(false);
+        }
+        self.send_notice(group, notice).await
+    }
+
+    /// Like [`Service::mail_notice`], even if another e-mail has the same news.
+    pub async fn send_notice(&self, group: GroupId, notice: &Notice) -> Result<bool, SendError> {
+        let Some(message) = self.render(group, notice).await? else { return Ok(false) };
+        self.mailer.send(message).await?;
+        Ok(true)
+    }
+
+    async fn render(&self, group: GroupId, notice: &Notice) -> BackendResult<Option<Email>> {
+        let account = self.accounts(group)?.read().user(notice.user).cloned();
+        // Guests of the box office may have no address.
+        let Some(account) = account.filter(|account| !account.email.is_empty()) else { return Ok(None) };
+        let cx = context_of_system();
+        // The e-mail must include the change that it reports, which this node may not have applied yet.
+        self.barrier(cx, CATALOG).await?;
+        let Some(event) = notice.event else { return self.email_about_account(cx, notice, &account).await };
+        // The event's group cancels the sale first, and the catalog follows.
+        let sale = self.newest_sale(linearizable(cx), event).await?;
+        match self.event_view(event) {
+            Some(event) => self.email_about_event(cx, group, notice, &account, &EventView { sale, ..event }).await,
+            None => Ok(None),
+        }
+    }
+
+    async fn email_about_event(
+        &self,
+        cx: Context,
+        group: GroupId,
+        notice: &Notice,
+        account: &Account,
+        event: &EventView,
+    ) -> BackendResult<Option<Email>> {
+        let accounts = self.accounts(group)?;
+        let to = notice.to.clone().unwrap_or_else(|| account.email.to_string());
+        match notice.news {
+            News::Offered(ticket) => {
+                let offer = accounts.read().ticket(notice.user, ticket).and_then(|ticket| ticket.offer);
+                let stands = offer.is_some_and(|offer| offer.to == to && offer.until > self.clock());
+                let link = format!("{}/#/tickets/{}", self.links, self.address_token(&to));
+                Ok(stands.then(|| templates::ticket_offered(to, &notices::facts(event), &link)))
+            }
+            News::SeatsHeld(hold) => {
+                let held = self.ask_event(linearizable(cx), event.event.id).hold(event.event.id, hold).await?.value;
+                let link = format!("{}/tickets", self.links);
+                Ok(held.filter(|held| held.state == HoldState::Active).map(|held| notices::seats_held(to, event, &held, &link)))
+            }
+            News::Incident(incident) => Ok(Some(incidents::render(to, event, incident))),
+            News::SeatsRevoked(_) => Ok(Some(notices::seats_revoked(to, event))),
+            News::WaitlistEnded => Ok(Some(notices::waitlist_ended(to, event))),
+            News::OfferWithdrawn(_) => Ok(Some(templates::offer_withdrawn(to, &notices::facts(event)))),
+            News::OfferExpired(ticket) => self.offer_expired(cx, notice, ticket, to, event).await,
+            _ => {
+                let tickets = match account.role {
+                    Role::Guest => self.guest_link(cx, account).await?,
+                    _ => format!("{}/tickets", self.links),
+                };
+                let by = self.refunded_by(cx, event.event.id, notice).await?;
+                let email = notices::render(notice, &accounts.read(), event, &tickets, by);
+                let tickets = match notice.news {
+                    News::Ordered(order) => self.mailed_tickets(cx, notice.user, &[order]).await?,
+                    _ => Vec::new(),
+                };
+                Ok(email.map(|email| Email { tickets, ..email }))
+            }
+        }
+    }
+
+    /// Who pays the refund of a notice. Only the event's group knows where an order was sold.
+    async fn refunded_by(&self, cx: Context, event: EventId, notice: &Notice) -> BackendResult<RefundedBy> {
+        let News::Refunded { order, .. } = notice.news else { return Ok(RefundedBy::Provider) };
+        let found = Box::pin(self.ask_event(linearizable(cx), event).order(event, order)).await?.value;
+        Ok(if found.is_some_and(|(_, order, _)| order.in_person.is_some()) { RefundedBy::BoxOffice } else { RefundedBy::Provider })
+    }
+
+    /// The tickets of these orders that admit, with their codes and pages. Browsers may delete the shop's copy before the event.
+    pub async fn mailed_tickets(&self, cx: Context, user: UserId, orders: &[OrderId]) -> BackendResult<Vec<MailedTicket>> {
+        let tickets: Vec<TicketRecord> = {
+            let accounts = self.accounts(self.user_group(user))?.read();
+            orders.iter().flat_map(|order| accounts.tickets_in(user, *order)).collect()
+        };
+        let views = self.views_with_plans(self.ticket_views(cx, tickets, false).await);
+        let drawn =
+            blocking(move || Ok(views.into_iter().filter_map(|(view, plan)| notices::mailed(view, plan.as_deref())).collect::<Vec<_>>()));
+        drawn.await.map_err(|_| Failure::Overloaded(1_000))
+    }
+
+    /// The first [`MAILED_TICKETS_MAX`] tickets that have a code, each with the plan of its event.
+    fn views_with_plans(&self, tickets: Vec<TicketView>) -> Vec<(TicketView, Option<Arc<Plan>>)> {
+        let with_plan = |view: TicketView| {
+            let catalog = self.catalog.read();
+            let plan = view.event.as_ref().and_then(|event| catalog.plan(event.event.plan)).map(|index| Arc::clone(index.plan()));
+            (view, plan)
+        };
+        let views = tickets.into_iter().map(|view| self.with_code(view));
+        views.filter(|view| view.code.is_some()).take(MAILED_TICKETS_MAX).map(with_plan).collect()
+    }
+
+    /// The e-mail about an expired offer; `None` if the ticket was accepted at the last moment or offered again, or the event has started.
+    async fn offer_expired(
+        &self,
+        cx: Context,
+        notice: &Notice,
+        ticket: TicketId,
+        to: String,
+        event: &EventView,
+    ) -> BackendResult<Option<Email>> {
+        let (id, is_to_come) = (event.event.id, event.event.expected_start() > self.clock());
+        let (known, at) = {
+            let accounts = self.accounts(self.user_group(notice.user))?.read();
+            (accounts.ticket(notice.user, ticket), accounts.at())
+        };
+        let epoch = self.ask_event(linearizable(cx), id).ticket(id, ticket).await?.value.map(|(ticket, _)| ticket.epoch);
+        let unchanged = known.filter(|known| Some(known.epoch) == epoch && is_to_come);
+        let Some(offer) = unchanged.and_then(|known| known.offer).filter(|offer| offer.until <= at) else { return Ok(None) };
+        let (facts, tickets) = (notices::facts(event), format!("{}/tickets", self.links));
+        Ok(Some(match &notice.to {
+            Some(_) => templates::offer_expired(to, &facts),
+            None => templates::own_offer_expired(to, &offer.to, &facts, &tickets),
+        }))
+    }
+
+    async fn email_about_account(&self, cx: Context, notice: &Notice, account: &Account) -> BackendResult<Option<Email>> {
+        let to = notice.to.clone().unwrap_or_else(|| account.email.to_string());
+        Ok(Some(match &notice.news {
+            // The links in a guest's earlier e-mails no longer work.
+            News::AccessEnded(_) if account.role == Role::Guest => self.guest_email(cx, account, templates::ENDED, 0).await?,
+            News::AccessEnded(ended) => self.access_ended(cx, to, account, ended).await?,
+            News::OfferMade { receiver } => templates::offer_made(to, receiver, &format!("{}/account", self.links)),
+            News::EmailChangeAsked { email } => templates::email_changes(to, email),
+            News::EmailChanged { email, link } if account.undoable_changes(self.clock()).any(|former| former.link == *link) => {
+                templates::email_changed(to, email, &self.undo_link(account.id, *link))
+            }
+            News::WebhookDisabled(webhook) => templates::webhook_given_up(to, &webhook.to_string()),
+            _ => return Ok(None),
+        }))
+    }
+
+    async fn access_ended(&self, cx: Context, to: String, account: &Account, ended: &AccessEnded) -> BackendResult<Email> {
+        let AccessEnded { has_new_password, sessions, keys, email_change, had_reset_links, offers } = ended;
+        let why = if *has_new_password { templates::PASSWORD_CHANGED } else { templates::LOGGED_OUT };
+        let mut list = Vec::new();
+        list.extend((*sessions > 0).then(|| format!("sessions on other devices ({sessions})")));
+        list.extend(keys.iter().map(|name| format!("the API key \"{name}\"")));
+        list.extend(email_change.iter().map(|email| format!("the change of your e-mail address to {email}")));
+        list.extend(had_reset_links.then(|| "links to set a new password".to_owned()));
+        list.extend((*offers > 0).then(|| format!("ticket offers that were not accepted yet ({offers})")));
+        list.extend(self.paused_webhooks(account).iter().map(|hook| format!("the webhook to {}, until you enable it again", hook.url)));
+        Ok(templates::access_ended(to, why, &list, &self.grants_of(cx, account).await?))
+    }
+
+    /// An account's webhooks that may no longer be called.
+    fn paused_webhooks(&self, owner: &Account) -> Vec<Arc<Webhook>> {
+        let is_paused = |hook: &&Arc<Webhook>| hook.owner == owner.id && hook.active && !allows_calls(Some(owner), hook);
+        self.catalog.read().webhooks().all().filter(is_paused).cloned().collect()
+    }
+
+    /// Things that a coordinator's account has set up and that give rights to others, as text. They do not end with its sessions.
+    async fn grants_of(&self, cx: Context, account: &Account) -> BackendResult<Vec<String>> {
+        let now = self.clock();
+        let (mut found, events) = {
+            let catalog = self.catalog.read();
+            let is_to_come = |event: &&Event| event.owner == account.id && event.status == EventStatus::Published && event.over_at() > now;
+            let events: Vec<(EventId, String)> = catalog.events().filter(is_to_come).map(|event| (event.id, event.name.clone())).collect();
+            let invited = catalog.members().all().filter(|member| account.role == Role::Admin && member.state == MemberState::Invited);
+            (invited.map(|member| format!("the invitation of a node at {}", member.peer)).collect::<Vec<_>>(), events)
+        };
+        for (id, name) in events {
+            let (codes, gates) = self.ask_event(cx, id).grants(id).await?.value;
+            found.extend(codes.iter().map(|code| format!("the promo code {code} for {name}")));
+            let gates = gates.iter().filter(|gate| !gate.is_closed && !gate.users.is_empty());
+            found.extend(gates.map(|gate| format!("the gate {} of {name}, where {} other accounts scan", gate.name, gate.users.len())));
+            if found.len() > LISTED_MAX {
+                found.truncate(LISTED_MAX);
+                found.push("and more: check your events".into());
+                break;
+            }
+        }
+        Ok(found)
+    }
+}

@@ -1,0 +1,43 @@
+//! Images: uploads, and the check that those of an event exist.
+
+pub mod fetch_worker;
+
+use std::time::{Duration, Instant};
+
+use async_trait::async_trait;
+use boxoffice_api::backend::{BackendResult, Caller, Context, MediaFile, MediaLibrary, StoredMedia};
+use boxoffice_ledger::command::Role;
+use boxoffice_ledger::ids::MediaHash;
+use bytes::Bytes;
+
+use super::Service;
+use super::catalog::events::{check_role, invalid};
+
+/// How long an upload may wait for a CPU, no matter how long its transfer took.
+const DRAW_TIMEOUT: Duration = Duration::from_secs(5);
+
+#[async_trait]
+impl MediaLibrary for Service {
+    async fn put_media(&self, cx: Context, caller: Caller, upload: Bytes) -> BackendResult<StoredMedia> {
+        check_role(caller, Role::Coordinator)?;
+        let stored = self.media.add(cx.deadline.max(Instant::now() + DRAW_TIMEOUT), upload).await?;
+        tracing::info!(user = %caller.user, image = %stored.hash, bytes = stored.bytes, "image uploaded");
+        Ok(stored)
+    }
+
+    async fn media(&self, cx: Context, hash: MediaHash, width: Option<u32>) -> BackendResult<MediaFile> {
+        self.media.get(cx.deadline, hash, width).await
+    }
+}
+
+impl Service {
+    /// Refuses images that were not uploaded, so that an event never refers to a missing image.
+    pub(super) async fn check_images(&self, images: &[MediaHash]) -> BackendResult<()> {
+        for (place, image) in images.iter().enumerate() {
+            if !self.media.ensure(*image).await? {
+                return Err(invalid(&format!("/images/{place}"), "no_such_image", "upload it first: POST /media"));
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,245 @@
+//! Paying a hold: pin, authorize, confirm. Each step is a log entry, so that the payment worker can continue after a crash at any point. A
+//! retry with the same idempotency key joins the same attempt.
+
+use std::time::{Duration, Instant};
+
+use async_trait::async_trait;
+use boxoffice_api::backend::{
+    BackendResult, Booking, Caller, Checkout, Context, Failure, Freshness, HoldView, InPersonSale, Payment, Progress, Revision,
+    WriteContext, Written,
+};
+use boxoffice_cluster_config::request_tag::LOG_TARGET;
+use boxoffice_ledger::command::SeatCommand;
+use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, Request};
+use boxoffice_ledger::model::orders::failure;
+use boxoffice_ledger::money::Money;
+use boxoffice_ledger::outcome::{HoldInfo, Rejection, SeatOutcome};
+use boxoffice_ledger::requests;
+use boxoffice_ledger::seats::SeatLedger;
+use boxoffice_ledger::states::{AttemptState, HoldState};
+use boxoffice_raft::crash_point;
+
+use super::orders::progress;
+use crate::new_id;
+use crate::payments::{Charge, NoResponse, Origin, ProviderAttempt};
+use crate::service::booking::hold::check_same_slot;
+use crate::service::catalog::events::invalid;
+use crate::service::{Applied, Service, refused};
+
+/// Part of a request's time that is reserved for recording the provider's response.
+const WRITE_TIME: Duration = Duration::from_secs(2);
+
+/// A payment that this request handles.
+struct ActivePayment {
+    cx: Context,
+    origin: Origin,
+    info: HoldInfo,
+    revision: Revision,
+    replayed: bool,
+}
+
+impl ActivePayment {
+    fn written(&self, value: Payment, revision: Revision) -> Written<Payment> {
+        Written { value, revision, replayed: self.replayed }
+    }
+
+    fn pending(&self, progress: Option<Progress>, revision: Revision) -> Written<Payment> {
+        self.written(Payment::Pending(HoldView { hold: self.info.clone(), payment: progress }), revision)
+    }
+
+    fn unknown(&self, revision: Revision) -> Written<Payment> {
+        self.pending(Some(Progress::new(AttemptState::Unknown, None, None)), revision)
+    }
+
+    fn charge(&self, method: String, begun_ms: u64, event_name: String) -> Charge {
+        let total = Money { amount: self.info.total, currency: self.info.currency };
+        Charge { origin: self.origin, total, method, begun_s: begun_ms / 1000, event_name }
+    }
+
+    /// The response to an attempt that failed with this code. Only the buyer's own failures are declines.
+    fn failure(&self, code: String, hold: HoldInfo) -> Failure {
+        match code.as_str() {
+            failure::PROVIDER_ERROR => Failure::ProviderError,
+            failure::UNKNOWN_METHOD => invalid("/payment_method", "unknown", "is not a payment method that the payment provider knows"),
+            _ => Failure::Declined { code, hold: Box::new(hold) }.replayed(self.replayed),
+        }
+    }
+}
+
+#[async_trait]
+impl Checkout for Service {
+    async fn pay(&self, write: WriteContext, event: EventId, hold: HoldId, method: String) -> BackendResult<Written<Payment>> {
+        let WriteContext { cx, caller, request } = write;
+        check_same_slot(event, hold)?;
+        self.check_open()?;
+        if !self.provider.takes_payments() {
+            self.check_free(cx, caller, event, hold, Failure::NoProvider).await?;
+        } else if method.is_empty() {
+            let refusal = invalid("/payment_method", "missing", "is required, because the total is not zero");
+            self.check_free(cx, caller, event, hold, refusal).await?;
+        }
+        let order = OrderId::for_tickets(new_id::now_ms(), event.slot(), new_id::entropy());
+        let attempt = attempt_of(request, event);
+        self.cancel_authentication(write, event, hold, Some(attempt)).await?;
+        // The provider limits the number of requests, so only buyers who can pay may cause one.
+        let found = self.get_hold(cx, caller, event, hold).await;
+        let can_pay = found.is_ok_and(|found| matches!(found.value.hold.state, HoldState::Active | HoldState::Paying));
+        let card = if can_pay { self.card_of(event, &method).await } else { None };
+        let begin = SeatCommand::PayBegin { request, event, hold, user: caller.user, order, attempt, method: method.clone(), card };
+        let applied = self.write::<SeatLedger>(cx, self.event_group(event), &begin).await?;
+        crash_point!("saga.after_pay_begin");
+        let (revision, replayed) = (applied.revision, applied.replayed);
+        match applied.outcome {
+            SeatOutcome::Confirmed(confirmation) => Ok(Written { value: Payment::Confirmed(confirmation), revision, replayed }),
+            SeatOutcome::Paying(info) => {
+                let order = info.order.unwrap_or(order);
+                let begun = ActivePayment { cx, origin: Origin { event, order, attempt }, info, revision, replayed };
+                // These futures are large, and free orders do not need them.
+                if replayed {
+                    return Box::pin(self.resume_payment(begun)).await;
+                }
+                let charge = begun.charge(method, self.clock().as_millis(), self.name_for_charge(event));
+                Box::pin(self.authorize(begun, self.provider.authorize(&charge))).await
+            }
+            SeatOutcome::Rejected(rejection) => refused(rejection, revision, replayed),
+            _ => Err(Failure::Unknown),
+        }
+    }
+
+    async fn sell_in_person(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        hold: HoldId,
+        sale: InPersonSale,
+    ) -> BackendResult<Written<Payment>> {
+        self.sell_hold(write, event, hold, sale).await
+    }
+}
+
+impl Service {
+    /// Cancels an attempt that waits at the buyer's bank, because the buyer pays in another way or releases the hold. From then on the
+    /// attempt can never be confirmed, and the payment worker cancels it at the provider. `new` is the attempt of a request to pay. A
+    /// request that repeats an earlier one cancels nothing, and neither does one for which no attempt is left.
+    ///
+    /// # Errors
+    /// `AttemptLive` while another payment is in progress. This refusal is not in the log, so the same request can succeed later.
+    pub async fn cancel_authentication(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        hold: HoldId,
+        new: Option<AttemptId>,
+    ) -> BackendResult<()> {
+        let WriteContext { cx, caller, request } = write;
+        let (seats, group) = (self.seats(event)?, self.event_group(event));
+        let paid_by_another = || {
+            let seats = seats.read();
+            let held = seats.hold(event, hold).filter(|held| held.user == caller.user && held.state == HoldState::Paying)?;
+            let order = seats.order(event, held.order?)?.order;
+            let is_repeated =
+                seats.requests().check(request) != requests::Lookup::New || order.attempts.iter().any(|known| Some(known.id) == new);
+            (!is_repeated).then_some(order)
+        };
+        if paid_by_another().is_none() {
+            return Ok(());
+        }
+        // The other payment may have ended already, and this node has not applied that yet.
+        let (revision, _) = self.barrier(cx, group).await?;
+        let Some(order) = paid_by_another() else { return Ok(()) };
+        let can_retry = new.is_none() || order.has_attempts_left();
+        if let Some(last) = order.attempts.last().filter(|last| last.state == AttemptState::RequiresAction && can_retry) {
+            let fail = SeatCommand::PayFail { event, order: order.id, attempt: last.id, code: failure::CANCELLED.into() };
+            Box::pin(self.write_payment(cx, fail, event)).await?;
+            self.barrier(cx, group).await?;
+            if paid_by_another().is_none() {
+                return Ok(());
+            }
+        }
+        Err(Failure::Rejected(Rejection::AttemptLive, revision))
+    }
+
+    /// Refuses a hold that is not free, before its seats are pinned.
+    async fn check_free(&self, cx: Context, caller: Caller, event: EventId, hold: HoldId, refusal: Failure) -> BackendResult<()> {
+        let mut held = self.get_hold(cx, caller, event, hold).await?.value;
+        if held.hold.total > 0 {
+            // This node may not have applied the ticket types yet.
+            held = self.get_hold(Context { freshness: Freshness::Linearizable, ..cx }, caller, event, hold).await?.value;
+        }
+        if held.hold.total == 0 { Ok(()) } else { Err(refusal) }
+    }
+
+    /// Waits for the provider's response to an authorization, and records it.
+    #[tracing::instrument(target = LOG_TARGET, level = "debug", skip_all, fields(order = %begun.origin.order))]
+    async fn authorize(
+        &self,
+        begun: ActivePayment,
+        request: impl Future<Output = Result<ProviderAttempt, NoResponse>>,
+    ) -> BackendResult<Written<Payment>> {
+        let Origin { event, order, attempt } = begun.origin;
+        let until = begun.cx.deadline.checked_sub(WRITE_TIME).unwrap_or(begun.cx.deadline);
+        let seen = tokio::time::timeout_at(until.into(), request).await;
+        crash_point!("saga.after_authorize");
+        let Ok(Ok(seen)) = seen else {
+            // The money may be reserved. The payment worker asks the provider until there is a response, or the attempt's time is over.
+            let noted = self.write_payment(begun.cx, SeatCommand::PayUnknown { event, order, attempt }, event).await;
+            crash_point!("saga.after_unknown");
+            return Ok(begun.unknown(noted.map_or(begun.revision, |applied| applied.revision)));
+        };
+        let command = self.command_for(begun.origin, begun.info.total, seen);
+        let Ok(applied) = self.write_payment(begun.cx, command.clone(), event).await else {
+            // The result is unknown to the buyer only. The ledger has the attempt, and the worker asks the provider again.
+            return Ok(begun.unknown(begun.revision));
+        };
+        crash_point!("saga.after_settle");
+        match (applied.outcome, command) {
+            (SeatOutcome::Confirmed(confirmation), _) => Ok(begun.written(Payment::Confirmed(confirmation), applied.revision)),
+            (SeatOutcome::Hold(hold), SeatCommand::PayFail { code, .. }) if !applied.replayed => Err(begun.failure(code, hold)),
+            // The buyer must act, or the attempt has ended in another way meanwhile.
+            _ => match self.payment_result(&begun, applied.revision).await {
+                Err(Failure::NoQuorum(_) | Failure::Overloaded(_)) => Ok(begun.unknown(applied.revision)),
+                result => result,
+            },
+        }
+    }
+
+    /// Writes a command about a payment. It has its own deadline, so that the provider's response is not lost when the buyer stops waiting.
+    async fn write_payment(&self, cx: Context, command: SeatCommand, event: EventId) -> BackendResult<Applied<SeatOutcome>> {
+        let cx = Context { deadline: Instant::now() + WRITE_TIME, ..cx };
+        self.write::<SeatLedger>(cx, self.event_group(event), &command).await
+    }
+
+    /// Handles a retry of a payment: returns the result of the attempt, or continues it.
+    async fn resume_payment(&self, begun: ActivePayment) -> BackendResult<Written<Payment>> {
+        let Origin { event, order, attempt } = begun.origin;
+        let result = self.payment_result(&begun, begun.revision).await?;
+        let open = self.seats(event)?.read().open_attempt(event, order, attempt);
+        let Some(open) = open.filter(|open| open.attempt.state == AttemptState::Created) else { return Ok(result) };
+        let charge = begun.charge(open.attempt.method.to_string(), open.attempt.begun_at.as_millis(), self.name_for_charge(event));
+        self.authorize(begun, self.find_or_authorize(&charge)).await
+    }
+
+    /// The state of the attempt in the ledger, as the response to its request.
+    async fn payment_result(&self, begun: &ActivePayment, revision: Revision) -> BackendResult<Written<Payment>> {
+        let Origin { event, order, attempt } = begun.origin;
+        self.barrier(begun.cx, self.event_group(event)).await?;
+        let order = self.seats(event)?.read().order(event, order).ok_or(Failure::NotFound("order"))?.order;
+        let found = order.attempts.iter().find(|known| known.id == attempt).ok_or(Failure::Unknown)?;
+        match found.state {
+            AttemptState::Authorized | AttemptState::Captured | AttemptState::Voided => {
+                Ok(begun.written(Payment::Confirmed(order.confirmation(begun.info.currency)), revision))
+            }
+            AttemptState::Failed | AttemptState::CaptureFailed => {
+                let hold = self.seats(event)?.read().hold(event, order.hold).unwrap_or_else(|| begun.info.clone());
+                Err(begun.failure(found.code.to_string(), hold))
+            }
+            AttemptState::Created | AttemptState::Unknown | AttemptState::RequiresAction => Ok(begun.pending(progress(&order), revision)),
+        }
+    }
+}
+
+/// The id of the attempt that a request starts. It is derived from the request's id, so a retry finds the same attempt.
+fn attempt_of(request: Request, event: EventId) -> AttemptId {
+    const SLOT_BITS: u128 = 0xfff << 68;
+    AttemptId((request.id.0 & !SLOT_BITS) | (u128::from(event.slot().number()) << 68))
+}

@@ -1,0 +1,178 @@
+//! Brings the ledger up to date with an event at the payment provider. Events come by webhook, which is quick, and from the provider's
+//! list, which is complete (`workers/payment_events.rs`). They may be late, repeated or out of order.
+//!
+//! Most events tell the ledger nothing new, and cause no request. A payment whose attempt the ledger does not have is never touched: it may
+//! belong to another cluster with the same name.
+
+use std::sync::atomic::Ordering::Relaxed;
+
+use async_trait::async_trait;
+use boxoffice_api::backend::{BackendResult, Context, Failure, Freshness, PaymentMessages, Problem};
+use boxoffice_ledger::model::orders::{Attempt, Order, RefundReport};
+use boxoffice_ledger::money::Currency;
+use boxoffice_ledger::states::{AttemptState, RefundState};
+use boxoffice_ledger::time::Steady;
+
+use super::reconcile::StepOutcome;
+use crate::payments::events::{ProviderEvent, Subject};
+use crate::payments::signature::Refused;
+use crate::payments::{NoResponse, Origin, ProviderStatus};
+use crate::service::{Service, context_of_system, linearizable};
+
+/// For how long the request that created an attempt is the only one to handle it, in milliseconds. After that, workers and events may
+/// continue it.
+pub const EDGE_OWNS_MS: u64 = 10_000;
+
+/// Why an event must be handled again.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Later {
+    /// The request that created the attempt is still at work.
+    InProgress,
+    /// The provider or the event's group did not respond.
+    NoResponse,
+    /// The order is in an archive file that no node has.
+    FileLost,
+}
+
+impl From<NoResponse> for Later {
+    fn from(NoResponse: NoResponse) -> Self {
+        Self::NoResponse
+    }
+}
+
+/// An attempt in the ledger.
+pub struct Known {
+    order: Order,
+    attempt: Attempt,
+    currency: Currency,
+    /// The steady time of its group.
+    now: Steady,
+}
+
+#[async_trait]
+impl PaymentMessages for Service {
+    async fn payment_event(&self, cx: Context, body: &[u8], signature: &str) -> BackendResult<()> {
+        let stats = &self.payment_events;
+        let received = self.provider.receive(body, signature, self.clock().as_millis() / 1000).map_err(|why| {
+            stats.webhooks_bad_signature.fetch_add(1, Relaxed);
+            match why {
+                Refused::Malformed => {
+                    Failure::Invalid(vec![Problem { pointer: String::new(), code: "malformed", detail: why.to_string() }])
+                }
+                Refused::Forged => Failure::BadSignature("The signature does not match a configured webhook secret."),
+                Refused::Stale => Failure::BadSignature("Its signature is older than five minutes."),
+            }
+        })?;
+        if let Some(event) = received
+            && let Err(_) | Ok(Err(Later::NoResponse | Later::FileLost)) =
+                tokio::time::timeout_at(cx.deadline.into(), self.handle_payment_event(&event)).await
+        {
+            stats.webhooks_failed.fetch_add(1, Relaxed);
+            return Err(Failure::Overloaded(5_000));
+        }
+        stats.webhooks_ok.fetch_add(1, Relaxed);
+        Ok(())
+    }
+}
+
+impl Service {
+    /// Records what an event says, and cancels its payment if the ledger does not want it.
+    pub async fn handle_payment_event(&self, event: &ProviderEvent) -> Result<(), Later> {
+        let origin = match event.origin {
+            Some(origin) => Some(origin),
+            None => self.provider.payment(&event.reference).await?.map(|payment| payment.origin),
+        };
+        let Some(origin) = origin else { return Ok(()) };
+        let Some(mut known) = self.known_attempt(origin).await? else { return Ok(()) };
+        if known.attempt.reference.is_empty() {
+            let age = known.now.since(known.attempt.begun);
+            if known.attempt.state == AttemptState::Created && age.0 <= EDGE_OWNS_MS {
+                return Err(Later::InProgress);
+            }
+            // If the attempt has failed, now or later, the payment worker cancels this reference.
+            let step = self.write_step(origin.event, &self.note(origin, event.reference.clone(), None)).await;
+            known = self.known_after(step, origin).await?;
+        }
+        if *known.attempt.reference != event.reference {
+            // A duplicate that is still processing cannot be cancelled, but it will have another event.
+            if event.about != Subject::Attempt(ProviderStatus::Cancelled) {
+                self.end_at_provider(origin, &event.reference, known.currency).await?;
+            }
+            return Ok(());
+        }
+        if let Subject::Attempt(_) = event.about {
+            // This only saves the buyer a wait: the payment worker asks too.
+            if known.attempt.is_live() {
+                self.reconcile_attempt(origin).await;
+            }
+            return Ok(());
+        }
+        // Refunds and disputes belong to a captured payment, and the ledger may not know yet that it is: confirm, then capture.
+        for _ in 0..2 {
+            if known.attempt.is_open() && !known.attempt.must_cancel {
+                known = self.known_after(self.reconcile_attempt(origin).await, origin).await?;
+            }
+        }
+        match known.attempt.state {
+            AttemptState::Captured => Ok(self.record_news(origin, &known.order, event).await?),
+            AttemptState::Failed | AttemptState::Voided | AttemptState::CaptureFailed => Ok(()),
+            _ => Err(Later::NoResponse),
+        }
+    }
+
+    /// Records a refund or a dispute, unless the order has it already.
+    async fn record_news(&self, origin: Origin, order: &Order, event: &ProviderEvent) -> Result<(), NoResponse> {
+        let is_news = match &event.about {
+            Subject::Attempt(_) => false,
+            Subject::Refund(report) => is_new_refund(order, report),
+            Subject::Refunded(amount) => *amount > order.refunded,
+            Subject::Dispute(report) => !order.disputes.iter().any(|known| *known.id == report.id && known.state >= report.state),
+        };
+        match &event.about {
+            _ if !is_news => Ok(()),
+            Subject::Dispute(report) => self.record_dispute(origin.event, origin.order, report).await,
+            // Whether the tickets are void depends on all refunds together, so an old event about one of them is not enough.
+            _ => self.sync_refunds(origin.event, origin.order, &event.reference).await,
+        }
+    }
+
+    /// The attempt of a payment; `None` if a quorum confirms that the ledger does not have it.
+    pub async fn known_attempt(&self, origin: Origin) -> Result<Option<Known>, Later> {
+        match self.attempt_at(Freshness::Local, origin).await? {
+            None => self.attempt_at(Freshness::Linearizable, origin).await,
+            known => Ok(known),
+        }
+    }
+
+    async fn attempt_at(&self, freshness: Freshness, Origin { event, order, attempt }: Origin) -> Result<Option<Known>, Later> {
+        match self.ask_event(Context { freshness, ..context_of_system() }, event).order(event, order).await {
+            Ok(found) => Ok(found.value.and_then(|(currency, order, now)| {
+                let attempt = order.attempts[order.attempt(attempt)?].clone();
+                Some(Known { order, attempt, currency, now })
+            })),
+            Err(Failure::ArchiveUnreadable { is_lost: true }) => Err(Later::FileLost),
+            Err(_) => Err(Later::NoResponse),
+        }
+    }
+
+    /// The attempt, after a step.
+    async fn known_after(&self, step: StepOutcome, origin: Origin) -> Result<Known, Later> {
+        if step == StepOutcome::NoResponse {
+            return Err(Later::NoResponse);
+        }
+        self.attempt_at(Freshness::Linearizable, origin).await?.ok_or(Later::NoResponse)
+    }
+
+    async fn reconcile_attempt(&self, Origin { event, order, attempt }: Origin) -> StepOutcome {
+        let step = self.ask_event(linearizable(context_of_system()), event).reconcile(event, order, attempt).await;
+        step.map_or(StepOutcome::NoResponse, |step| step.value)
+    }
+}
+
+/// Whether the order needs this report. The payment worker records the refunds that it is sending, but must not miss their failure.
+fn is_new_refund(order: &Order, report: &RefundReport) -> bool {
+    match order.refunds.iter().find(|known| *known.reference == report.reference) {
+        Some(known) => known.is_before(report.state),
+        None => report.state == RefundState::Failed || !report.refund.and_then(|id| order.refund(id)).is_some_and(|ours| ours.is_unsent()),
+    }
+}

@@ -1,0 +1,131 @@
+//! Follows the payment provider's list of events, on the leader of the catalog. So every refund, dispute and late authorization reaches the
+//! ledger, even if its webhook is lost. The cursor is in the catalog, and moves only past events that are handled.
+//!
+//! Each round also asks for one of the refunds that are pending at the provider, in turn.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
+use std::time::{Duration, Instant};
+
+use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_ledger::catalog::CatalogLedger;
+use boxoffice_ledger::command::CatalogCommand;
+use boxoffice_ledger::ids::{EventId, OrderId, RefundId};
+use futures::future::join_all;
+use futures::{StreamExt, stream};
+
+use crate::payments::NoResponse;
+use crate::payments::events::ProviderEvent;
+use crate::service::workers::{PAUSE, context, leads_catalog, write};
+use crate::service::{Later, Service};
+
+/// The pause between rounds is this fraction of the time since the last event, within these bounds. Providers limit reads per payment.
+const IDLE_DIVISOR: u32 = 20;
+const ROUND_PAUSE: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(60));
+
+/// Number of events that are handled concurrently.
+const AT_ONCE: usize = 16;
+
+/// How far the provider's clock may be behind ours, in seconds.
+const CLOCKS_S: u64 = 86_400;
+
+pub async fn run(service: Arc<Service>) {
+    loop {
+        tokio::time::sleep(PAUSE).await;
+        if !service.provider.takes_payments() || !leads_catalog(&service) {
+            continue;
+        }
+        let mut follower = Follower { active_at: Instant::now(), handled: BTreeSet::new(), end: None, next_refund: RefundId(0) };
+        *service.payment_events.caught_up_at.lock() = Some(Instant::now());
+        while leads_catalog(&service) {
+            if follower.read_page(&service).await != Ok(true) {
+                follower.poll_refund(&service).await;
+                tokio::time::sleep((follower.active_at.elapsed() / IDLE_DIVISOR).clamp(ROUND_PAUSE.0, ROUND_PAUSE.1)).await;
+            }
+        }
+        *service.payment_events.caught_up_at.lock() = None;
+    }
+}
+
+struct Follower {
+    /// When the last new event was read.
+    active_at: Instant,
+    /// The ids of the events after the cursor that are handled.
+    handled: BTreeSet<String>,
+    /// The end of the list in the previous round.
+    end: Option<String>,
+    next_refund: RefundId,
+}
+
+impl Follower {
+    /// Handles the page after the cursor. Returns whether the next one should be read at once.
+    async fn read_page(&mut self, service: &Service) -> Result<bool, NoResponse> {
+        let (cursor, first_event_ms) = {
+            let catalog = service.catalog.read();
+            (catalog.payment_cursor().to_owned(), catalog.events().next().map(|event| event.id.made_at_ms()))
+        };
+        let since_s = (first_event_ms.unwrap_or(u64::MAX).min(service.clock().as_millis()) / 1000).saturating_sub(CLOCKS_S);
+        let page = service.provider.events(&cursor, since_s).await?;
+        let later = self.handle(service, page.events).await;
+        if later.contains(&Later::NoResponse) {
+            return Err(NoResponse);
+        }
+        if !page.has_more {
+            *service.payment_events.caught_up_at.lock() = Some(Instant::now());
+        }
+        // The newest events may become visible out of order. So the cursor moves to the end only if that is the same in two rounds.
+        let is_complete = page.has_more || self.end.replace(page.next.clone()).is_some_and(|end| end == page.next);
+        if !later.is_empty() || !is_complete || page.next == cursor {
+            return Ok(false);
+        }
+        write::<CatalogLedger>(service, CATALOG, &CatalogCommand::PaymentCursor(page.next)).await.map_err(|_| NoResponse)?;
+        self.handled.clear();
+        Ok(page.has_more)
+    }
+
+    /// Handles the events that are not handled yet. Returns the reasons why some must be handled again.
+    async fn handle(&mut self, service: &Service, mut events: Vec<ProviderEvent>) -> Vec<Later> {
+        events.retain(|event| !self.handled.contains(&event.id));
+        let handle = |event: ProviderEvent| async move { (service.handle_payment_event(&event).await, event) };
+        let results: Vec<_> = stream::iter(events).map(handle).buffered(AT_ONCE).collect().await;
+        let mut later = Vec::new();
+        for (result, event) in results {
+            self.active_at = Instant::now();
+            match result {
+                Ok(()) => {
+                    service.payment_events.listed.fetch_add(event.origin.is_some().into(), Relaxed);
+                    self.handled.insert(event.id);
+                }
+                // Waiting for the repair would hold up the events of all other payments.
+                Err(Later::FileLost) => {
+                    let payment = event.reference;
+                    tracing::error!(
+                        payment,
+                        "payment event skipped, its archive file is lost: run `boxoffice check payments` after the repair"
+                    );
+                    self.handled.insert(event.id);
+                }
+                Err(why) => later.push(why),
+            }
+        }
+        later
+    }
+
+    async fn poll_refund(&mut self, service: &Service) {
+        let mut first = first_pending(service, self.next_refund).await;
+        if first.is_none() && std::mem::replace(&mut self.next_refund, RefundId(0)) != RefundId(0) {
+            first = first_pending(service, RefundId(0)).await;
+        }
+        let Some((refund, event, order, reference)) = first else { return };
+        self.next_refund = RefundId(refund.0.wrapping_add(1));
+        // After a failure, it has another turn.
+        let _ = service.sync_refunds(event, order, &reference).await;
+    }
+}
+
+/// The first refund from this one on that is pending at the provider, in the groups that respond.
+async fn first_pending(service: &Service, from: RefundId) -> Option<(RefundId, EventId, OrderId, String)> {
+    let firsts = join_all(service.counts.event_groups().map(|group| service.ask(context(), group).pending_refund(from))).await;
+    firsts.into_iter().filter_map(|first| first.ok()?.value).min()
+}

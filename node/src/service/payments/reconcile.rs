@@ -1,0 +1,186 @@
+//! Steps for attempts that no request handles: ask the provider, and record the response. They never guess: without a response the state
+//! stays as it is. Any node may run a step at any time, even twice.
+//!
+//! An attempt is cancelled at the provider only after the ledger has decided to (`must_cancel`). From then on the ledger refuses to confirm
+//! it, so the two cannot end in different states.
+
+use boxoffice_cluster_config::request_tag::LOG_TARGET;
+use boxoffice_ledger::command::{MoneyCommand, SeatCommand};
+use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::limits::PAYMENT_URL_BYTES_MAX;
+use boxoffice_ledger::model::orders::{OpenAttempt, failure};
+use boxoffice_ledger::money::Money;
+use boxoffice_ledger::outcome::SeatOutcome;
+use boxoffice_ledger::seats::SeatLedger;
+use boxoffice_ledger::states::AttemptState;
+use boxoffice_raft::crash_point;
+
+use crate::payments::{Charge, NoResponse, Origin, ProviderAttempt, ProviderStatus};
+use crate::service::{Service, context_of_system};
+
+/// The result of a step.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, minicbor::Encode, minicbor::Decode)]
+#[cbor(index_only)]
+pub enum StepOutcome {
+    /// The ledger changed: read it again.
+    #[n(0)]
+    Moved,
+    /// The provider or the buyer needs more time.
+    #[n(1)]
+    Waits,
+    #[n(2)]
+    NoResponse,
+}
+
+impl Service {
+    /// Runs the next step of an open attempt.
+    #[tracing::instrument(target = LOG_TARGET, level = "debug", name = "payment step", skip_all, fields(order = %open.order))]
+    pub async fn reconcile(&self, open: &OpenAttempt) -> StepOutcome {
+        let command = match (open.attempt.state, open.must_cancel) {
+            (AttemptState::Authorized, false) => self.capture(open).await,
+            (AttemptState::Authorized, true) => self.void(open).await,
+            (_, true) => self.cancel(open).await,
+            (_, false) => self.poll_provider(open).await,
+        };
+        match command {
+            Ok(Some(command)) => self.write_step(open.event, &command).await,
+            Ok(None) => StepOutcome::Waits,
+            Err(NoResponse) => StepOutcome::NoResponse,
+        }
+    }
+
+    pub(super) async fn write_step(&self, event: EventId, command: &SeatCommand) -> StepOutcome {
+        let written = self.write::<SeatLedger>(context_of_system(), self.event_group(event), command).await;
+        crash_point!("saga.after_tell");
+        match written {
+            // Another node was faster, or the sale was cancelled. The next step starts from the current state.
+            Ok(applied) if applied.replayed || matches!(applied.outcome, SeatOutcome::Rejected(_)) => StepOutcome::Waits,
+            Ok(_) => StepOutcome::Moved,
+            Err(_) => StepOutcome::NoResponse,
+        }
+    }
+
+    /// Captures the money of a confirmed order.
+    async fn capture(&self, open: &OpenAttempt) -> Result<Option<SeatCommand>, NoResponse> {
+        let Origin { event, order, attempt } = origin_of(open);
+        let status = self.provider.capture(&open.attempt.reference).await?;
+        crash_point!("saga.after_capture");
+        Ok(match status {
+            ProviderStatus::Captured { amount, .. } => {
+                if amount != open.total {
+                    tracing::error!(%event, %order, %attempt, amount, total = open.total, "the provider captured another amount");
+                }
+                Some(SeatCommand::Captured { event, order, attempt })
+            }
+            ProviderStatus::Declined { .. } | ProviderStatus::Cancelled => {
+                let code = failure_of(status);
+                tracing::warn!(%event, %order, %attempt, code, "capture failed, the order is cancelled");
+                Some(SeatCommand::Money(MoneyCommand::CaptureFailed { event, order, attempt, code }))
+            }
+            ProviderStatus::Authorized { .. } | ProviderStatus::Processing | ProviderStatus::RequiresAction { .. } => None,
+        })
+    }
+
+    /// Voids the authorization of a cancelled order. If a capture was faster, it is recorded, and then refunded.
+    async fn void(&self, open: &OpenAttempt) -> Result<Option<SeatCommand>, NoResponse> {
+        let Origin { event, order, attempt } = origin_of(open);
+        let status = self.provider.cancel(&open.attempt.reference).await?;
+        crash_point!("saga.after_void");
+        Ok(match status {
+            ProviderStatus::Cancelled | ProviderStatus::Declined { .. } => {
+                Some(SeatCommand::Money(MoneyCommand::Voided { event, order, attempt }))
+            }
+            ProviderStatus::Captured { .. } => Some(SeatCommand::Captured { event, order, attempt }),
+            ProviderStatus::Authorized { .. } | ProviderStatus::Processing | ProviderStatus::RequiresAction { .. } => None,
+        })
+    }
+
+    /// Cancels a failed attempt.
+    async fn cancel(&self, open: &OpenAttempt) -> Result<Option<SeatCommand>, NoResponse> {
+        let origin @ Origin { event, order, attempt } = origin_of(open);
+        let has_ended = self.end_at_provider(origin, &open.attempt.reference, open.currency).await?;
+        crash_point!("saga.after_cancel");
+        Ok(has_ended.then_some(SeatCommand::Money(MoneyCommand::Voided { event, order, attempt })))
+    }
+
+    /// Asks the provider for the state of a live attempt. Creates the attempt there if the first request never arrived.
+    async fn poll_provider(&self, open: &OpenAttempt) -> Result<Option<SeatCommand>, NoResponse> {
+        let known = &open.attempt;
+        let seen = match &*known.reference {
+            "" => self.find_or_authorize(&charge_of(open, self.name_for_charge(open.event))).await?,
+            reference => self.provider.payment(reference).await?.map(|payment| (payment.status, payment.reference)).ok_or(NoResponse)?,
+        };
+        crash_point!("saga.after_look");
+        let command = self.command_for(origin_of(open), open.total, seen);
+        let is_known = matches!(&command, SeatCommand::Money(MoneyCommand::Note { reference, action, .. })
+            if **reference == *known.reference && action.as_deref().is_none_or(|url| Some(url) == known.action.as_deref()));
+        Ok((!is_known).then_some(command))
+    }
+
+    /// The name of an event in this node's catalog, or nothing: a payment does not wait for the catalog.
+    pub(super) fn name_for_charge(&self, event: EventId) -> String {
+        self.catalog.read().event(event).map(|event| event.name.clone()).unwrap_or_default()
+    }
+
+    /// Authorizes an attempt that the provider may have already.
+    pub(super) async fn find_or_authorize(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse> {
+        match self.provider.find(charge).await? {
+            Some(found) => Ok(found),
+            None => self.provider.authorize(charge).await,
+        }
+    }
+
+    /// The command that records the provider's state of a live attempt, which must pay `total`.
+    pub(super) fn command_for(&self, origin: Origin, total: u64, (status, reference): ProviderAttempt) -> SeatCommand {
+        let Origin { event, order, attempt } = origin;
+        match status {
+            ProviderStatus::Authorized { amount } | ProviderStatus::Captured { amount, refunded: 0 } if amount == total => {
+                SeatCommand::Confirm { event, order, attempt, authorized: amount, reference }
+            }
+            ProviderStatus::Authorized { amount } | ProviderStatus::Captured { amount, .. } => {
+                tracing::error!(%event, %order, %attempt, amount, total, "the provider reports another amount, cancelling");
+                SeatCommand::PayFail { event, order, attempt, code: failure::PROVIDER_ERROR.into() }
+            }
+            ProviderStatus::Declined { .. } | ProviderStatus::Cancelled => {
+                SeatCommand::PayFail { event, order, attempt, code: failure_of(status) }
+            }
+            ProviderStatus::RequiresAction { url } => self.note(origin, reference, Some(clip(&url, PAYMENT_URL_BYTES_MAX))),
+            ProviderStatus::Processing => self.note(origin, reference, None),
+        }
+    }
+
+    pub(super) fn note(&self, Origin { event, order, attempt }: Origin, reference: String, action: Option<String>) -> SeatCommand {
+        SeatCommand::Money(MoneyCommand::Note { event, order, attempt, reference, action, bank_time_ms: self.bank_time_ms })
+    }
+}
+
+fn origin_of(open: &OpenAttempt) -> Origin {
+    Origin { event: open.event, order: open.order, attempt: open.attempt.id }
+}
+
+fn charge_of(open: &OpenAttempt, event_name: String) -> Charge {
+    Charge {
+        origin: origin_of(open),
+        total: Money { amount: open.total, currency: open.currency },
+        method: open.attempt.method.to_string(),
+        begun_s: open.attempt.begun_at.as_millis() / 1000,
+        event_name,
+    }
+}
+
+/// The code of a declined or cancelled payment.
+fn failure_of(status: ProviderStatus) -> String {
+    match status {
+        ProviderStatus::Declined { code } => code,
+        _ => failure::CANCELLED.into(),
+    }
+}
+
+/// The longest prefix of a text that fits into `bytes_max`.
+pub fn clip(text: &str, bytes_max: usize) -> String {
+    let mut end = text.len().min(bytes_max);
+    while !text.is_char_boundary(end) {
+        end -= 1;
+    }
+    text[..end].to_owned()
+}

@@ -1,0 +1,383 @@
+//! Completes the payments and refunds of an event group, on its leader. It captures authorized payments, resolves attempts whose response
+//! was lost or whose node crashed, cancels failed ones, sends refunds, and refunds the orders of cancelled events. It never guesses: while
+//! the provider does not respond, this work stays open.
+//!
+//! The open work is read from the ledger, so a new leader continues where the previous one stopped. This node only remembers when to retry
+//! each job.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_ledger::ids::{AttemptId, EventId, RefundId};
+use boxoffice_ledger::model::orders::{OpenAttempt, OpenRefund};
+use boxoffice_ledger::seats::SeatLedger;
+use boxoffice_ledger::states::AttemptState;
+use boxoffice_ledger::time::Steady;
+use futures::future::BoxFuture;
+use futures::stream::FuturesUnordered;
+use futures::{FutureExt, StreamExt};
+
+use crate::service::workers::{PAUSE, leads};
+use crate::service::{EDGE_OWNS_MS, Service, StepOutcome};
+
+/// Maximum number of concurrent steps per group for jobs that keep seats pinned. For the others, such as captures and refunds, the pacer of
+/// the payment provider sets the number.
+const URGENT_MAX: usize = 64;
+
+/// Maximum number of open attempts and refunds, of each kind, that one pass reads.
+const OPEN_MAX: usize = 4096;
+
+/// Most passes read only this many of the jobs that keep no seats pinned, besides the running ones, because a sale may leave thousands of
+/// captures. Every 16th pass reads all of them.
+const OWED_OFTEN: usize = 256;
+const WHOLE_EVERY: u64 = 16;
+
+/// Minimum time between two passes. A pass iterates over everything that is open, so one after each step would make a backlog grow.
+const LOOK_EVERY: Duration = Duration::from_millis(20);
+
+/// Orders of a cancelled event that are refunded with one entry.
+const REFUND_NEXT: u32 = 50;
+
+/// The wait after the first step without progress. It doubles each time.
+const RETRY: Duration = Duration::from_millis(250);
+
+/// The longest wait while the provider or the buyer needs more time.
+const WAIT_MAX: Duration = Duration::from_secs(20);
+
+/// The longest waits while the provider does not respond and seats stay pinned. The first one is short, because usually only single
+/// responses are lost. After `LOST_TRIES` attempts (half a minute) the provider is down, and the second one limits the load from all open
+/// jobs.
+const NO_RESPONSE_MAX: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(5));
+const LOST_TRIES: u32 = 16;
+
+/// Number of steps in a row without a response after which an error is logged for the operators, once.
+const PAGE_AFTER: u32 = 8;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Key {
+    Attempt(AttemptId),
+    Refund(RefundId),
+    Backlog(EventId),
+}
+
+/// A change of this restarts a job's retry schedule.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+struct Stage {
+    attempt: Option<AttemptState>,
+    must_cancel: bool,
+}
+
+enum Job {
+    Attempt(OpenAttempt),
+    Refund(OpenRefund),
+    Backlog(EventId),
+}
+
+impl Job {
+    fn key(&self) -> Key {
+        match self {
+            Self::Attempt(open) => Key::Attempt(open.attempt.id),
+            Self::Refund(open) => Key::Refund(open.refund.id),
+            Self::Backlog(event) => Key::Backlog(*event),
+        }
+    }
+
+    fn stage(&self) -> Stage {
+        match self {
+            Self::Attempt(open) => Stage { attempt: Some(open.attempt.state), must_cancel: open.must_cancel },
+            Self::Refund(_) | Self::Backlog(_) => Stage::default(),
+        }
+    }
+
+    /// Whether seats stay pinned until the job is done.
+    fn is_urgent(&self) -> bool {
+        match self {
+            Self::Attempt(open) => open.attempt.is_live(),
+            Self::Refund(_) | Self::Backlog(_) => false,
+        }
+    }
+
+    /// When the request that started the job stops handling it; `None` if it already has.
+    fn free_at(&self, now: Steady) -> Option<Instant> {
+        let begun = match self {
+            Self::Attempt(open) if open.attempt.state == AttemptState::Created => open.attempt.begun,
+            _ => return None,
+        };
+        let left = EDGE_OWNS_MS.checked_sub(now.since(begun).0)?;
+        Some(Instant::now() + Duration::from_millis(left))
+    }
+
+    async fn step(self, service: &Service) -> StepOutcome {
+        match self {
+            Self::Attempt(open) => service.reconcile(&open).await,
+            Self::Refund(open) => service.send_refund(&open).await,
+            Self::Backlog(event) => service.refund_next(event, REFUND_NEXT).await,
+        }
+    }
+}
+
+/// The retry schedule of all jobs.
+#[derive(Default)]
+struct Schedule {
+    entries: BTreeMap<Key, Entry>,
+    running: Running,
+}
+
+/// Numbers of running steps. Neither kind takes the place of the other.
+#[derive(Clone, Copy, Default)]
+struct Running {
+    urgent: usize,
+    background: usize,
+}
+
+impl Running {
+    fn of(&mut self, is_urgent: bool) -> &mut usize {
+        if is_urgent { &mut self.urgent } else { &mut self.background }
+    }
+}
+
+struct Entry {
+    stage: Stage,
+    next: Instant,
+    /// The result of the last steps, and how many in a row had it.
+    last: StepOutcome,
+    tries: u32,
+    is_running: bool,
+    is_urgent: bool,
+}
+
+impl Schedule {
+    /// The jobs that are due and may run. Marks them as running. `background_max` limits those that are not urgent.
+    fn due(&mut self, jobs: Vec<Job>, background_max: usize, now: Instant, steady: Steady) -> Vec<Job> {
+        let mut due = Vec::new();
+        for job in jobs {
+            let (stage, free_at, is_urgent) = (job.stage(), job.free_at(steady), job.is_urgent());
+            let fresh = || Entry { stage, next: free_at.unwrap_or(now), last: StepOutcome::Moved, tries: 0, is_running: false, is_urgent };
+            let entry = self.entries.entry(job.key()).or_insert_with(fresh);
+            if entry.stage != stage && !entry.is_running {
+                *entry = fresh();
+            }
+            let (running, most) = (self.running.of(is_urgent), if is_urgent { URGENT_MAX } else { background_max });
+            if !entry.is_running && entry.next <= now && *running < most {
+                entry.is_running = true;
+                *running += 1;
+                due.push(job);
+            }
+        }
+        due
+    }
+
+    /// Removes jobs that are complete. `jobs` has all open ones.
+    fn forget_others(&mut self, jobs: &[Job]) {
+        let keys: BTreeSet<Key> = jobs.iter().map(Job::key).collect();
+        self.entries.retain(|key, entry| entry.is_running || keys.contains(key));
+    }
+
+    /// Records the result of a step. A job that moved is complete, or has another stage in the next pass.
+    fn record_result(&mut self, key: Key, step: StepOutcome, now: Instant) {
+        let Some(entry) = self.entries.get_mut(&key) else { return };
+        entry.is_running = false;
+        *self.running.of(entry.is_urgent) -= 1;
+        if step == StepOutcome::Moved {
+            self.entries.remove(&key);
+            return;
+        }
+        // Waiting for a buyer must not continue with the long pauses of a provider that was down before.
+        entry.tries = if step == entry.last { entry.tries.saturating_add(1) } else { 1 };
+        entry.last = step;
+        if step == StepOutcome::NoResponse && entry.tries == PAGE_AFTER {
+            tracing::error!(?key, "the payment provider is unreachable: payments and refunds wait until it responds");
+        }
+        let most = match step {
+            StepOutcome::NoResponse if entry.tries <= LOST_TRIES => NO_RESPONSE_MAX.0,
+            StepOutcome::NoResponse => NO_RESPONSE_MAX.1,
+            StepOutcome::Moved | StepOutcome::Waits => WAIT_MAX,
+        };
+        let wait = (RETRY * 2_u32.pow(entry.tries.min(8) - 1)).min(most);
+        entry.next = now + wait;
+    }
+
+    /// When the next job is due. Jobs that wait for others to complete are not included, because that starts a new pass anyway.
+    fn next(&self, background_max: usize) -> Option<Instant> {
+        let Running { urgent, background } = self.running;
+        let has_room = |entry: &Entry| if entry.is_urgent { urgent < URGENT_MAX } else { background < background_max };
+        self.entries.values().filter(|entry| !entry.is_running && has_room(entry)).map(|entry| entry.next).min()
+    }
+}
+
+pub async fn run(service: Arc<Service>, group: GroupId) {
+    let mut schedule = Schedule::default();
+    let mut running: FuturesUnordered<BoxFuture<'static, (Key, StepOutcome)>> = FuturesUnordered::new();
+    let (mut looked_at, mut looks, mut has_moved) = (Instant::now(), 0_u64, false);
+    loop {
+        let (is_full, now) = (schedule.running.urgent >= URGENT_MAX, Instant::now());
+        let background_max = service.pacer.background_max();
+        let next = if has_moved { Some(now) } else { schedule.next(background_max) };
+        let pause = next.map_or(PAUSE, |next| next.saturating_duration_since(now).min(PAUSE));
+        let waker = service.feed.wakers(group).map(|wakers| &wakers.attempts);
+        let rung = async {
+            tokio::time::sleep_until((looked_at + LOOK_EVERY).into()).await;
+            match waker {
+                Some(waker) if !is_full => {
+                    let _ = tokio::time::timeout_at((now + pause).into(), waker.notified()).await;
+                }
+                _ => tokio::time::sleep_until((now + pause).into()).await,
+            }
+        };
+        tokio::select! {
+            biased;
+            () = rung => {}
+            Some((key, step)) = running.next(), if !running.is_empty() => {
+                schedule.record_result(key, step, Instant::now());
+                has_moved |= step == StepOutcome::Moved;
+                continue;
+            }
+        }
+        (looked_at, has_moved) = (Instant::now(), false);
+        if !leads(&service, group) {
+            schedule.entries.retain(|_, entry| entry.is_running);
+            continue;
+        }
+        looks += 1;
+        let owed = if looks.is_multiple_of(WHOLE_EVERY) { OPEN_MAX } else { OWED_OFTEN + schedule.running.background };
+        let jobs = service.events.get(&group).map(|replica| jobs(&replica.read(), owed)).unwrap_or_default();
+        if jobs.iter().filter(|job| !job.is_urgent()).count() < owed {
+            schedule.forget_others(&jobs);
+        }
+        for job in schedule.due(jobs, background_max, Instant::now(), service.steady(group)) {
+            let (service, key) = (Arc::clone(&service), job.key());
+            running.push(async move { (key, job.step(&service).await) }.boxed());
+        }
+    }
+}
+
+/// The open jobs of a group. `owed` limits those that keep no seats pinned.
+fn jobs(ledger: &SeatLedger, owed: usize) -> Vec<Job> {
+    let attempts = ledger.open_attempts(OPEN_MAX, owed).into_iter().map(Job::Attempt);
+    let refunds = ledger.open_refunds(owed).into_iter().map(Job::Refund);
+    attempts.chain(refunds).chain(ledger.refund_backlog().map(Job::Backlog)).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use boxoffice_ledger::ids::{OrderId, UserId};
+    use boxoffice_ledger::model::orders::Attempt;
+    use boxoffice_ledger::money::Currency;
+    use boxoffice_ledger::time::Timestamp;
+
+    fn attempt(number: u128, state: AttemptState, begun_ms: u64) -> Job {
+        Job::Attempt(OpenAttempt {
+            event: EventId(1),
+            order: OrderId(number << 16),
+            user: UserId(1),
+            total: 5000,
+            currency: Currency::parse("EUR").unwrap(),
+            attempt: Attempt::new(AttemptId(number), state, Timestamp(begun_ms * 1000).into()),
+            must_cancel: false,
+        })
+    }
+
+    /// Cluster time in these tests.
+    const AT_MS: u64 = 1_790_000_000_000;
+    const AT: Steady = Steady(AT_MS * 1000);
+
+    /// How many captures and refunds may run.
+    const BACKGROUND_MAX: usize = 24;
+
+    fn count(schedule: &mut Schedule, job: Job, now: Instant) -> usize {
+        schedule.due(vec![job], BACKGROUND_MAX, now, AT).len()
+    }
+
+    #[test]
+    fn jobs_without_progress_are_retried_less_and_less_often() {
+        for (step, most) in [(StepOutcome::Waits, WAIT_MAX), (StepOutcome::NoResponse, NO_RESPONSE_MAX.1)] {
+            let (mut schedule, mut now) = (Schedule::default(), Instant::now());
+            let job = || Job::Backlog(EventId(1));
+            let mut waits = Vec::new();
+            for _ in 0..=LOST_TRIES {
+                assert_eq!(count(&mut schedule, job(), now), 1);
+                assert_eq!(count(&mut schedule, job(), now), 0, "it runs already");
+                schedule.record_result(job().key(), step, now);
+                let next = schedule.next(BACKGROUND_MAX).unwrap();
+                waits.push(next - now);
+                assert_eq!(count(&mut schedule, job(), now), 0, "it waits");
+                now = next;
+            }
+            let last = *waits.last().unwrap();
+            assert!(waits.is_sorted() && waits[0] == RETRY && last == most, "{waits:?}");
+            if step == StepOutcome::NoResponse {
+                assert!(waits[..LOST_TRIES as usize].iter().sum::<Duration>() < Duration::from_secs(35), "{waits:?}");
+            }
+            assert_eq!(count(&mut schedule, job(), now), 1);
+            schedule.record_result(job().key(), StepOutcome::Moved, now);
+            assert_eq!(count(&mut schedule, job(), now), 1, "what comes after it is due at once");
+        }
+    }
+
+    #[test]
+    fn a_provider_that_responds_again_is_asked_soon() {
+        let (mut schedule, now) = (Schedule::default(), Instant::now());
+        let job = || Job::Backlog(EventId(1));
+        for _ in 0..20 {
+            schedule.due(vec![job()], BACKGROUND_MAX, now + Duration::from_secs(3600), AT);
+            schedule.record_result(job().key(), StepOutcome::NoResponse, now);
+        }
+        assert_eq!(count(&mut schedule, job(), now + Duration::from_secs(3600)), 1);
+        schedule.record_result(job().key(), StepOutcome::Waits, now);
+        assert_eq!(schedule.next(BACKGROUND_MAX), Some(now + RETRY));
+    }
+
+    #[test]
+    fn a_job_at_a_new_stage_is_due_at_once() {
+        let (mut schedule, now) = (Schedule::default(), Instant::now());
+        assert_eq!(count(&mut schedule, attempt(1, AttemptState::Unknown, 0), now), 1);
+        schedule.record_result(Key::Attempt(AttemptId(1)), StepOutcome::Waits, now);
+        assert_eq!(count(&mut schedule, attempt(1, AttemptState::Unknown, 0), now), 0);
+        assert_eq!(count(&mut schedule, attempt(1, AttemptState::Authorized, 0), now), 1);
+    }
+
+    #[test]
+    fn a_fresh_attempt_belongs_to_its_request() {
+        let (mut schedule, now) = (Schedule::default(), Instant::now());
+        assert_eq!(count(&mut schedule, attempt(1, AttemptState::Created, AT_MS), now), 0);
+        let free = schedule.next(BACKGROUND_MAX).unwrap() - now;
+        assert!(free > Duration::from_secs(8) && free <= Duration::from_secs(11), "{free:?}");
+        assert_eq!(count(&mut schedule, attempt(2, AttemptState::Created, AT_MS - EDGE_OWNS_MS - 1), now), 1);
+        assert_eq!(count(&mut schedule, attempt(3, AttemptState::Unknown, AT_MS), now), 1);
+    }
+
+    #[test]
+    fn captures_and_pinned_seats_do_not_wait_for_each_other() {
+        let (mut schedule, now) = (Schedule::default(), Instant::now());
+        let captures = || (0..100).map(|number| attempt(number, AttemptState::Authorized, 0));
+        let pinned = || (200..300).map(|number| attempt(number, AttemptState::Unknown, 0));
+        let first = schedule.due(captures().collect(), BACKGROUND_MAX, now, AT);
+        assert_eq!(first.len(), BACKGROUND_MAX);
+        let second = schedule.due(captures().chain(pinned()).collect(), BACKGROUND_MAX, now, AT);
+        assert_eq!(second.len(), URGENT_MAX);
+        assert!(second.iter().all(Job::is_urgent));
+        assert_eq!(schedule.next(BACKGROUND_MAX), None, "all others wait for these, not for time");
+        schedule.record_result(first[0].key(), StepOutcome::Moved, now);
+        assert_eq!(schedule.next(BACKGROUND_MAX), Some(now));
+        assert_eq!(schedule.due(captures().collect(), BACKGROUND_MAX, now, AT).len(), 1);
+        assert_eq!(schedule.due(captures().collect(), 2 * BACKGROUND_MAX, now, AT).len(), BACKGROUND_MAX, "the provider is quick");
+    }
+
+    #[test]
+    fn concurrency_is_limited_and_complete_jobs_are_removed() {
+        let (mut schedule, now) = (Schedule::default(), Instant::now());
+        let jobs = |range: std::ops::Range<u128>| range.map(|number| attempt(number, AttemptState::Unknown, 0)).collect::<Vec<_>>();
+        let all = URGENT_MAX as u128 + 5;
+        assert_eq!(schedule.due(jobs(0..all), BACKGROUND_MAX, now, AT).len(), URGENT_MAX);
+        (0..5).for_each(|number| schedule.record_result(Key::Attempt(AttemptId(number)), StepOutcome::Moved, now));
+        assert_eq!(schedule.due(jobs(5..all), BACKGROUND_MAX, now, AT).len(), 5);
+        (5..all).for_each(|number| schedule.record_result(Key::Attempt(AttemptId(number)), StepOutcome::Waits, now));
+        schedule.forget_others(&jobs(8..9));
+        assert_eq!(schedule.entries.keys().collect::<Vec<_>>(), [&Key::Attempt(AttemptId(8))]);
+        schedule.forget_others(&[]);
+        assert!(schedule.entries.is_empty());
+    }
+}

@@ -1,0 +1,216 @@
+//! The orders, tickets and takings of an event, for its staff. There is no index, and event groups have no names: each request scans a
+//! frozen copy of the sale on a blocking thread, and gets names from the user groups.
+
+mod matcher;
+mod report;
+
+use std::cmp::Reverse;
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use boxoffice_api::backend::{
+    BackendResult, Caller, Context, EventView, Events, Failure, Found, Freshness, People, Person, Read, RecordQuery, Records, Report,
+    TicketView, WriteContext, Written,
+};
+use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_ledger::accounts::{News, Notice};
+use boxoffice_ledger::catalog::CatalogLedger;
+use boxoffice_ledger::command::CatalogCommand;
+use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
+use boxoffice_ledger::model::orders::{Order, order_of};
+use boxoffice_ledger::model::tickets::TicketState;
+use boxoffice_ledger::outcome::{CatalogOutcome, Rejection};
+use boxoffice_ledger::seats::{EventSale, WaitlistView};
+use boxoffice_ledger::states::OrderState;
+
+use crate::new_id;
+use crate::process::blocking::blocking;
+use crate::service::shards::{by_group, mail_result};
+use crate::service::{Service, audited, refused};
+use matcher::Matcher;
+
+/// Scans that run at a time. More would take the cores from the sale.
+pub const SCANS_MAX: usize = 2;
+
+/// Accounts per query.
+const PEOPLE_BATCH: usize = 8_192;
+
+#[async_trait]
+impl Records for Service {
+    async fn find_orders(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+        query: RecordQuery<OrderId, OrderState>,
+    ) -> BackendResult<Read<Found<OrderId>>> {
+        let RecordQuery { text, state, after, limit } = query;
+        let event = self.managed_event(cx, caller, event).await?.value;
+        self.find_records(cx, event, text, limit, move |sale, matcher| {
+            let fits = |order: &Order| {
+                after.is_none_or(|after| order.id < after)
+                    && state.map_or(order.receipt > 0, |state| order.state == state)
+                    && matcher.is_none_or(|matcher| matcher.is_order(sale, order))
+            };
+            sale.first_orders(limit.saturating_add(1), |order| Reverse(order.id), fits).iter().map(|order| order.id).collect()
+        })
+        .await
+    }
+
+    async fn find_tickets(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+        query: RecordQuery<TicketId, TicketState>,
+    ) -> BackendResult<Read<Found<TicketId>>> {
+        let event = self.managed_event(cx, caller, event).await?.value;
+        self.tickets_of_event(cx, event, query).await
+    }
+
+    async fn people(&self, cx: Context, users: Vec<UserId>) -> BackendResult<People> {
+        let mut people = People::with_capacity(users.len());
+        for (group, users) in by_group(users, |user| self.user_group(*user)) {
+            for batch in users.chunks(PEOPLE_BATCH) {
+                let known = self.ask(cx, group).people(batch.to_vec()).await?.value;
+                people.extend(known.into_iter().map(|(user, name, email)| (user, Person { name, email })));
+            }
+        }
+        Ok(people)
+    }
+
+    async fn report(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<(EventView, Report)>> {
+        let view = self.managed_event(cx, caller, event).await?.value;
+        let Read { value: sale, revision, age_ms } = self.frozen_sale(cx, event).await?;
+        let value = self.scan_sale(cx, move || (view.clone(), report::of(&sale, &view))).await?;
+        Ok(Read { value, revision, age_ms })
+    }
+
+    async fn waiting_buyers(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<Vec<(UserId, WaitlistView)>>> {
+        self.own_event(cx, caller, event).await?;
+        let Read { value: sale, revision, age_ms } = self.frozen_sale(cx, event).await?;
+        let now = self.times(self.event_group(event));
+        Ok(Read { value: self.scan_sale(cx, move || sale.waitlist(now)).await?, revision, age_ms })
+    }
+
+    async fn record_export(&self, cx: Context, caller: Caller, event: EventId, what: &str) -> BackendResult<()> {
+        let request = new_id::request(b"export", new_id::entropy(), &[]);
+        self.audit_export(WriteContext { cx, caller, request }, event, what).await.map(drop)
+    }
+
+    async fn print_order(&self, write: WriteContext, order: OrderId) -> BackendResult<Vec<TicketView>> {
+        let cx = Context { freshness: Freshness::Linearizable, ..write.cx };
+        let found = self.managed_order(cx, write.caller, order).await?;
+        let sale = self.frozen_sale(cx, found.event).await?.value;
+        self.audit_export(write, found.event, &format!("printed {order}")).await?;
+        let tickets = found.order.tickets().filter_map(|(id, _)| sale.ticket(id)).filter(|ticket| ticket.user == found.order.user);
+        let views = self.ticket_views(cx, tickets.collect(), false).await;
+        Ok(views.into_iter().map(|view| self.with_code(view)).filter(|view| view.code.is_some()).collect())
+    }
+
+    /// The e-mail is sent before the entry is written, so that a retry sends it if that failed.
+    async fn resend_order(&self, write: WriteContext, order: OrderId) -> BackendResult<Written<()>> {
+        let cx = Context { freshness: Freshness::Linearizable, ..write.cx };
+        let found = self.managed_order(cx, write.caller, order).await?;
+        let (user, (revision, _)) = (found.order.user, self.barrier(cx, CATALOG).await?);
+        let wrong = |detail: &str| Failure::Rejected(Rejection::WrongState { detail: detail.into() }, revision);
+        if self.account_now(cx, user).await?.is_none_or(|account| account.email.is_empty()) {
+            return Err(wrong("the buyer has no e-mail address: print the tickets instead"));
+        }
+        if !found.order.has_valid_ticket() {
+            return Err(wrong("the order has no valid ticket"));
+        }
+        if self.catalog.read().first_reply(write.request).is_none() {
+            let notice = Notice { user, event: Some(found.event), news: News::Ordered(order), to: None };
+            let sent = mail_result(self.ask_user(cx, user).send_notice(notice).await);
+            // Without an e-mail, the order is still on its way to the buyer's group.
+            sent.ok().filter(|is_sent| *is_sent).ok_or(Failure::NotReady("the e-mail could not be sent".into()))?;
+        }
+        self.audit_export(write, found.event, &format!("mailed {order} again")).await
+    }
+}
+
+impl Service {
+    /// Runs a scan of a sale on a blocking thread, once fewer than [`SCANS_MAX`] others run.
+    pub(super) async fn scan_sale<T: Send + 'static>(&self, cx: Context, scan: impl FnOnce() -> T + Send + 'static) -> BackendResult<T> {
+        let waited = tokio::time::timeout_at(cx.deadline.into(), Arc::clone(&self.sale_scans).acquire_owned()).await;
+        let permit = waited.ok().and_then(Result::ok).ok_or(Failure::Overloaded(1_000))?;
+        let scanned = blocking(move || {
+            let _permit = permit;
+            Ok(scan())
+        });
+        scanned.await.map_err(|_| Failure::Overloaded(1_000))
+    }
+
+    /// Finds tickets. The caller has checked who asks.
+    pub async fn tickets_of_event(
+        &self,
+        cx: Context,
+        event: EventView,
+        query: RecordQuery<TicketId, TicketState>,
+    ) -> BackendResult<Read<Found<TicketId>>> {
+        let (RecordQuery { text, state, after, limit }, now) = (query, self.clock());
+        self.find_records(cx, event, text, limit, move |sale, matcher| {
+            let fits = |order: &Order, id: TicketId| {
+                after.is_none_or(|after| id > after)
+                    && (state.is_none() || sale.ticket_state(id, now) == state)
+                    && matcher.is_none_or(|matcher| matcher.is_ticket(sale, order, id))
+            };
+            let (most, first) = (limit.saturating_add(1), after.map(|after| order_of(after).0));
+            let has_any = |order: &Order| Some(order.id) >= first && order.tickets().any(|(id, _)| fits(order, id));
+            let orders = sale.first_orders(most, |order| order.id, has_any).into_iter();
+            orders
+                .flat_map(|order| order.tickets().map(|(id, _)| id).filter(|id| fits(order, *id)).collect::<Vec<_>>())
+                .take(most)
+                .collect()
+        })
+        .await
+    }
+
+    /// `select` returns up to `limit + 1` ids.
+    async fn find_records<I: Send + 'static>(
+        &self,
+        cx: Context,
+        event: EventView,
+        text: Option<String>,
+        limit: usize,
+        select: impl FnOnce(&EventSale, Option<&Matcher>) -> Vec<I> + Send + 'static,
+    ) -> BackendResult<Read<Found<I>>> {
+        let Read { value: sale, revision, age_ms } = self.frozen_sale(cx, event.event.id).await?;
+        let people = match &text {
+            Some(_) => {
+                let sale = Arc::clone(&sale);
+                self.people(cx, self.scan_sale(cx, move || matcher::users_of(&sale)).await?).await?
+            }
+            None => People::new(),
+        };
+        let at = self.clock();
+        let find = move || {
+            let mut ids = select(&sale, text.map(|text| Matcher::new(&text, &sale, people)).as_ref());
+            let has_more = ids.len() > limit;
+            ids.truncate(limit);
+            Found { event, sale, at, ids, has_more }
+        };
+        Ok(Read { value: self.scan_sale(cx, find).await?, revision, age_ms })
+    }
+
+    /// Records that the caller reads the door list. Gates read it again and again, so there is one entry per reader and hour.
+    pub async fn audit_door_list(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<()> {
+        let hour = self.clock().as_millis() / 3_600_000;
+        let request = new_id::request(b"door list", event.0, &[caller.user.0.to_le_bytes(), u128::from(hour).to_le_bytes()].concat());
+        if self.catalog.read().first_reply(request).is_some() {
+            return Ok(());
+        }
+        self.audit_export(WriteContext { cx, caller, request }, event, "door list").await.map(drop)
+    }
+
+    async fn audit_export(&self, write: WriteContext, event: EventId, what: &str) -> BackendResult<Written<()>> {
+        let WriteContext { cx, caller, request } = write;
+        let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::Exported { request, event, what: what.into() }));
+        let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
+        match applied.outcome {
+            CatalogOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
+            _ => Ok(applied.written(())),
+        }
+    }
+}

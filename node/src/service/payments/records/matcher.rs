@@ -1,0 +1,137 @@
+//! What the text of a search by staff matches: people, a receipt, an id, or seats.
+
+use std::collections::HashSet;
+
+use boxoffice_api::backend::{People, Person};
+use boxoffice_ledger::ids::{OrderId, TicketId, UserId};
+use boxoffice_ledger::model::orders::{Order, TicketPlace, order_of};
+use boxoffice_ledger::model::plan::{Plan, SeatIndex};
+use boxoffice_ledger::seats::EventSale;
+
+/// Words that people type between the parts of a seat's label.
+const FILLERS: [&str; 2] = ["row", "seat"];
+
+pub struct Matcher {
+    /// As it was typed, for the provider's ids.
+    text: String,
+    users: HashSet<UserId>,
+    receipt: Option<u64>,
+    order: Option<OrderId>,
+    ticket: Option<TicketId>,
+    /// Ascending.
+    seats: Vec<SeatIndex>,
+}
+
+/// Everyone who ordered or holds a ticket.
+pub fn users_of(sale: &EventSale) -> Vec<UserId> {
+    let mut users = Vec::new();
+    for order in sale.orders() {
+        users.push(order.user);
+        users.extend(order.tickets().map(|(id, _)| sale.holder_of(order, id)).filter(|holder| *holder != order.user));
+    }
+    users
+}
+
+impl Matcher {
+    pub fn new(text: &str, sale: &EventSale, people: People) -> Self {
+        let text = text.trim();
+        let words: Vec<String> = text.split_whitespace().map(plain).filter(|word| !word.is_empty()).collect();
+        let is_name = !text.starts_with('#') && !words.is_empty();
+        let named = people.into_iter().filter(|(_, person)| is_name && is_person(&words, person)).map(|(user, _)| user);
+        Self {
+            text: text.into(),
+            users: named.chain(UserId::parse(text).ok()).collect(),
+            receipt: text.trim_start_matches('#').parse().ok(),
+            order: OrderId::parse(text).ok(),
+            ticket: TicketId::parse(text).ok(),
+            seats: seats(sale.plan(), text),
+        }
+    }
+
+    pub fn is_order(&self, sale: &EventSale, order: &Order) -> bool {
+        self.is_whole_order(order) || order.tickets().any(|(id, _)| self.is_ticket(sale, order, id))
+    }
+
+    pub fn is_ticket(&self, sale: &EventSale, order: &Order, id: TicketId) -> bool {
+        let place = order.tickets.get(usize::from(order_of(id).1)).map(|ticket| ticket.place);
+        self.is_whole_order(order)
+            || self.ticket == Some(id)
+            || self.users.contains(&sale.holder_of(order, id))
+            || matches!(place, Some(TicketPlace::Seat(seat)) if self.seats.binary_search(&seat).is_ok())
+    }
+
+    fn is_whole_order(&self, order: &Order) -> bool {
+        self.users.contains(&order.user)
+            || self.order == Some(order.id)
+            || (order.receipt > 0 && self.receipt == Some(order.receipt))
+            || order.attempts.iter().any(|attempt| *attempt.reference == *self.text)
+    }
+}
+
+/// Whether each word is a part of the name or of the address.
+fn is_person(words: &[String], person: &Person) -> bool {
+    let (name, email) = (plain(&person.name), plain(&person.email));
+    words.iter().all(|word| name.contains(word) || email.contains(word))
+}
+
+/// The letters and digits of a text, without case and accents.
+fn plain(text: &str) -> String {
+    // Most texts are ASCII, and folding takes many times as long.
+    let mut plain = if text.is_ascii() { text.to_ascii_lowercase() } else { boxoffice_search::fold(text) };
+    plain.retain(char::is_alphanumeric);
+    plain
+}
+
+/// The seats whose label ends with the words of the text. At least the row and the seat must be given.
+fn seats(plan: &Plan, text: &str) -> Vec<SeatIndex> {
+    let words = |text: &str| -> Vec<String> {
+        let parts = text.split(|letter: char| !letter.is_alphanumeric()).map(plain);
+        parts.filter(|word| !word.is_empty() && !FILLERS.contains(&word.as_str())).collect()
+    };
+    let mut wanted = words(text);
+    // "A10" is row A, seat 10.
+    if let [word] = &wanted[..]
+        && let Some(digits @ 1..) = word.find(|letter: char| letter.is_ascii_digit())
+    {
+        wanted = vec![word[..digits].into(), word[digits..].into()];
+    }
+    let Some(last) = wanted.last().filter(|_| wanted.len() >= 2) else { return Vec::new() };
+    let rows = plan.sections.iter().flat_map(|section| section.rows.iter().map(move |row| (section, row)));
+    let all = (0_u32..).zip(rows.flat_map(|(section, row)| row.seats.iter().map(move |seat| (section, row, seat))));
+    let fitting = all.filter(|(_, (section, row, seat))| {
+        plain(&seat.name).ends_with(last) && words(&format!("{} {} {}", section.name, row.name, seat.name)).ends_with(&wanted)
+    });
+    fitting.map(|(index, _)| SeatIndex(index)).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use boxoffice_ledger::model::plan::{LevelIndex, Point, Row, Seat, SeatKind, Section};
+
+    use super::*;
+
+    #[test]
+    fn people_are_found_by_parts_of_name_and_address_without_case_and_accents() {
+        let person = Person { name: "Zo\u{eb} M\u{fc}ller-O'Brien".into(), email: "zoe.m@example.org".into() };
+        let finds = |text: &str| is_person(&text.split_whitespace().map(plain).collect::<Vec<_>>(), &person);
+        for text in ["muller", "M\u{dc}LLER", "obrien zoe", "o'brien", "zoe.m@example.org", "@example"] {
+            assert!(finds(text), "{text}");
+        }
+        assert!(!finds("miller") && !finds("zoe schmidt"));
+    }
+
+    #[test]
+    fn seats_are_found_by_the_end_of_their_label() {
+        let seat = |name: &str| Seat { name: name.into(), level: LevelIndex(0), at: Point::default(), kind: SeatKind::Standard };
+        let row = |name: &str| Row { name: name.into(), seats: vec![seat("2"), seat("12")] };
+        let section = |name: &str| Section { name: name.into(), rows: vec![row("1"), row("11")] };
+        let plan = Plan { sections: vec![section("Stalls"), section("Upper circle")], ..Plan::default() };
+        let found = |text| seats(&plan, text).into_iter().map(|seat| seat.0).collect::<Vec<_>>();
+        assert_eq!(found("Stalls-1-12"), [1]);
+        assert_eq!(found("upper circle 11 2"), [6]);
+        assert_eq!(found("Row 11, seat 2"), [2, 6]);
+        assert!(found("12").is_empty());
+        let lettered = Plan { sections: vec![Section { name: "Stalls".into(), rows: vec![row("A")] }], ..Plan::default() };
+        assert_eq!(seats(&lettered, "a12"), [SeatIndex(1)]);
+    }
+}

@@ -1,0 +1,142 @@
+//! Sends refunds to the provider, and records the refunds and disputes that the provider has.
+//!
+//! Every request for a refund starts by listing the payment's refunds. So a refund that the provider has already is never created again,
+//! even if the provider has forgotten its key, and refunds that others made there are taken into account. The key only has to protect
+//! requests that overlap.
+
+use boxoffice_ledger::command::{MoneyCommand, SeatCommand};
+use boxoffice_ledger::ids::{EventId, OrderId, RefundId, UserId};
+use boxoffice_ledger::limits::REPORTS_MAX;
+use boxoffice_ledger::model::orders::{DisputeState, OpenRefund, RefundReport};
+use boxoffice_ledger::money::{Currency, Money};
+use boxoffice_ledger::outcome::SeatOutcome;
+use boxoffice_ledger::seats::SeatLedger;
+use boxoffice_ledger::states::RefundState;
+use boxoffice_raft::crash_point;
+
+use super::reconcile::StepOutcome;
+use crate::payments::{DisputeReport, NewRefund, NoResponse, Origin, ProviderStatus, Refunding};
+use crate::service::{Service, context_of_system};
+
+impl Service {
+    /// Runs the next step of a refund that the provider is not known to have.
+    pub async fn send_refund(&self, open: &OpenRefund) -> StepOutcome {
+        self.try_refund(open).await.unwrap_or(StepOutcome::NoResponse)
+    }
+
+    async fn try_refund(&self, open: &OpenRefund) -> Result<StepOutcome, NoResponse> {
+        let (event, order, id) = (open.event, open.order, open.refund.id);
+        let reports = self.provider.refunds(&open.reference).await?;
+        let is_sent = reports.iter().any(|report| report.refund == Some(id));
+        self.record_refunds(event, order, reports).await?;
+        // The refund may have shrunk or ended meanwhile, also under another leader.
+        self.barrier(context_of_system(), self.event_group(event)).await.map_err(|_| NoResponse)?;
+        let current = self.seats(event).ok().and_then(|seats| seats.read().open_refund(event, order, id));
+        let Some(open) = current.filter(|open| open.refund.is_unsent()) else { return Ok(StepOutcome::Moved) };
+        let (reference, amount) = (&*open.reference, Money { amount: open.refund.amount, currency: open.currency });
+        let new =
+            NewRefund { id, origin: Origin { event, order, attempt: open.attempt }, reference, amount, tickets: &open.refund.tickets };
+        let sent = match (is_sent, open.is_disputed) {
+            (true, _) => Refunding::Undecided,
+            (false, true) => Refunding::Refused("charge_disputed".into()),
+            (false, false) => self.provider.refund(&new).await?,
+        };
+        crash_point!("saga.after_refund_sent");
+        match sent {
+            Refunding::Created(report) => self.record_refunds(event, order, vec![report]).await.map(|()| StepOutcome::Moved),
+            Refunding::Undecided => Ok(StepOutcome::Waits),
+            Refunding::Refused(code) => {
+                // If a refund at the provider was faster, this one shrinks instead of failing.
+                self.sync_refunds(event, order, reference).await?;
+                tracing::warn!(%event, %order, refund = %id, code, "the payment provider refused a refund");
+                let (amount, organiser) = (amount.amount, self.organiser(event).await?);
+                let refused = MoneyCommand::RefundRefused { event, order, refund: id, amount, code, organiser };
+                Ok(self.write_step(event, &SeatCommand::Money(refused)).await)
+            }
+        }
+    }
+
+    /// Refunds the next orders of a cancelled event.
+    pub async fn refund_next(&self, event: EventId, limit: u32) -> StepOutcome {
+        let currency = self.seats(event).ok().and_then(|seats| Some(seats.read().event(event)?.terms().currency));
+        let step = currency.map_or(0, |currency| self.payable_totals(currency).total_step);
+        let outcome = self.write_step(event, &SeatCommand::Money(MoneyCommand::RefundNext { event, limit, step })).await;
+        crash_point!("saga.after_refund_next");
+        outcome
+    }
+
+    /// Asks the provider for the refunds of an order's payment, and records them.
+    pub async fn sync_refunds(&self, event: EventId, order: OrderId, reference: &str) -> Result<(), NoResponse> {
+        self.record_refunds(event, order, self.provider.refunds(reference).await?).await
+    }
+
+    async fn record_refunds(&self, event: EventId, order: OrderId, mut reports: Vec<RefundReport>) -> Result<(), NoResponse> {
+        let known = self.ask_event(context_of_system(), event).order(event, order).await;
+        let known = known.ok().and_then(|found| found.value).ok_or(NoResponse)?.1.refunds;
+        reports.retain(|report| known.iter().all(|known| *known.reference != report.reference || known.is_before(report.state)));
+        // Failed refunds free the money that later ones have taken.
+        reports.sort_by_key(|report| report.state != RefundState::Failed);
+        for report in reports.iter().filter(|report| report.state == RefundState::Failed) {
+            tracing::error!(%event, %order, refund = report.reference, code = report.code, "a refund failed");
+        }
+        for refunds in reports.chunks(REPORTS_MAX).map(<[RefundReport]>::to_vec) {
+            self.record(MoneyCommand::RefundsReported { event, order, refunds, organiser: self.organiser(event).await? }).await?;
+        }
+        Ok(())
+    }
+
+    pub(super) async fn record_dispute(&self, event: EventId, order: OrderId, report: &DisputeReport) -> Result<(), NoResponse> {
+        let DisputeReport { id: dispute, state, amount } = report.clone();
+        let outcome = if state == DisputeState::Lost { ", its tickets are void" } else { "" };
+        tracing::warn!(%event, %order, dispute, state = state.into_str(), amount, "a payment is disputed{outcome}");
+        self.record(MoneyCommand::Dispute { event, order, dispute, state, amount, organiser: self.organiser(event).await? }).await
+    }
+
+    /// Writes a report of the provider. A refusal is only logged: it would be repeated for ever, and hold up all later reports.
+    async fn record(&self, report: MoneyCommand) -> Result<(), NoResponse> {
+        let event = report.event();
+        let written = self.write::<SeatLedger>(context_of_system(), self.event_group(event), &SeatCommand::Money(report)).await;
+        crash_point!("saga.after_tell");
+        if let SeatOutcome::Rejected(rejection) = written.map_err(|_| NoResponse)?.outcome {
+            tracing::error!(%event, ?rejection, "the ledger refused a report of the payment provider; run `boxoffice check payments`");
+        }
+        Ok(())
+    }
+
+    /// The account that is told about the failed refunds and disputes of an event.
+    async fn organiser(&self, event: EventId) -> Result<UserId, NoResponse> {
+        let owner = self.find(context_of_system(), &self.catalog, |catalog| catalog.event(event).map(|event| event.owner)).await;
+        owner.ok().flatten().map(|owner| owner.value).ok_or(NoResponse)
+    }
+
+    /// Ensures that the provider neither reserves nor keeps money of a payment for which nothing is sold. Returns false if it is too early
+    /// for that.
+    pub async fn end_at_provider(&self, origin: Origin, reference: &str, currency: Currency) -> Result<bool, NoResponse> {
+        match self.provider.cancel(reference).await? {
+            ProviderStatus::Declined { .. } | ProviderStatus::Cancelled => Ok(true),
+            ProviderStatus::Captured { amount, .. } => self.refund_unsold(origin, reference, Money { amount, currency }).await,
+            ProviderStatus::Authorized { .. } | ProviderStatus::Processing | ProviderStatus::RequiresAction { .. } => Ok(false),
+        }
+    }
+
+    /// Refunds what is left of a captured payment without tickets. No order records this, so a failure is only logged, and shown by
+    /// `boxoffice check payments`.
+    async fn refund_unsold(&self, origin: Origin, reference: &str, captured: Money) -> Result<bool, NoResponse> {
+        let (id, reports) = (RefundId(origin.attempt.0), self.provider.refunds(reference).await?);
+        let refunded: u64 = reports.iter().filter(|report| report.state != RefundState::Failed).map(|report| report.amount).sum();
+        let amount = Money { amount: captured.amount.saturating_sub(refunded), ..captured };
+        let sent = match reports.into_iter().find(|report| report.refund == Some(id)) {
+            Some(earlier) => Refunding::Created(earlier),
+            None if amount.amount == 0 => return Ok(true),
+            None => self.provider.refund(&NewRefund { id, origin, reference, amount, tickets: &[] }).await?,
+        };
+        match sent {
+            Refunding::Undecided => return Ok(false),
+            Refunding::Refused(code) | Refunding::Created(RefundReport { state: RefundState::Failed, code, .. }) => {
+                tracing::error!(order = %origin.order, reference, code, "a payment without tickets could not be refunded");
+            }
+            Refunding::Created(_) => {}
+        }
+        Ok(true)
+    }
+}

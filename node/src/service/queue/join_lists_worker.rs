@@ -1,0 +1,149 @@
+//! Keeps the join lists of this node complete: writes what apply has added, compares the files with the ledger after a start, and fetches
+//! wrong parts from other nodes. Runs on every node.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::sync::Arc;
+use std::time::Duration;
+
+use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::model::merkle::{TILE, Tree};
+
+use crate::process::blocking::blocking;
+use crate::queue::join_list::{JoinList, tile_name};
+use crate::service::Service;
+
+const EVERY: Duration = Duration::from_secs(1);
+
+/// Pause when no other node has a part of a list.
+const RETRY: Duration = Duration::from_secs(10);
+
+/// After this many attempts, parts that no node has are given up: about a minute, in which all nodes have read their logs.
+const MISSES_MAX: u32 = 6;
+
+/// How long a node may take to send a tile.
+const TIMEOUT: Duration = Duration::from_secs(10);
+
+pub async fn run(service: Arc<Service>) {
+    tokio::join!(write(&service), complete_all(&service));
+}
+
+async fn write(service: &Service) {
+    loop {
+        tokio::time::sleep(EVERY).await;
+        let lists = Arc::clone(service.lists());
+        let _ = blocking(move || {
+            lists.write();
+            Ok(())
+        })
+        .await;
+    }
+}
+
+async fn complete_all(service: &Service) {
+    // Queues of sales that are over, whose files are complete, or else deleted.
+    let mut settled = BTreeSet::new();
+    // How often in a row the other nodes did not have a part of a list.
+    let mut misses = BTreeMap::<EventId, u32>::new();
+    let mut pause = EVERY;
+    loop {
+        tokio::time::sleep(pause).await;
+        pause = EVERY;
+        let mut queues = queues(service);
+        // After a start, people wait for the lists of queues that they can join.
+        queues.sort_by_cached_key(|(_, event)| service.is_over(*event));
+        for (group, event) in queues {
+            let (is_over, is_kept) = (service.is_over(event), service.keeps_list(event));
+            if !is_over {
+                settled.remove(&(event, is_kept));
+            } else if settled.contains(&(event, is_kept)) {
+                continue;
+            }
+            match complete_list(service, group, event, is_over, is_kept, misses.entry(event).or_default()).await {
+                Ok(true) => drop(settled.insert((event, is_kept))),
+                Ok(false) => {}
+                Err(error) => {
+                    tracing::warn!(%event, %error, "join list incomplete, retrying");
+                    pause = RETRY;
+                }
+            }
+        }
+    }
+}
+
+/// The events that have a queue, each with its group.
+fn queues(service: &Service) -> Vec<(GroupId, EventId)> {
+    let mut all = Vec::new();
+    for (&group, replica) in &service.events {
+        let ledger = replica.read();
+        all.extend(ledger.events().filter(|sale| sale.queue().is_some()).map(|sale| (group, sale.id())));
+    }
+    all
+}
+
+/// Completes a list. Once the sale is over, its memory is freed, and later the file is deleted. Returns whether nothing is left to do.
+async fn complete_list(
+    service: &Service,
+    group: GroupId,
+    event: EventId,
+    is_over: bool,
+    is_kept: bool,
+    misses: &mut u32,
+) -> io::Result<bool> {
+    let lists = Arc::clone(service.lists());
+    if !is_kept {
+        blocking(move || lists.remove(event)).await?;
+        return Ok(true);
+    }
+    let Some(tree) = service.tree_of(group, event).await else { return Ok(false) };
+    let list = lists.open(group, event, tree.count());
+    if !list.is_verified() {
+        complete(service, event, &list, tree, misses).await?;
+    }
+    let is_settled = is_over && list.is_verified();
+    if is_settled {
+        blocking(move || lists.close(event)).await?;
+    }
+    Ok(is_settled)
+}
+
+async fn complete(service: &Service, event: EventId, list: &Arc<JoinList>, tree: Tree, misses: &mut u32) -> io::Result<()> {
+    let tree = Arc::new(tree);
+    let (here, wanted) = (Arc::clone(list), Arc::clone(&tree));
+    let tiles = 0..tree.count().div_ceil(TILE);
+    let mut wrong: BTreeSet<u64> = blocking(move || Ok(tiles.filter(|&tile| !here.has_tile(tile, &wanted)).collect())).await?;
+    if !wrong.is_empty() {
+        tracing::info!(%event, tiles = wrong.len(), "fetching parts of a join list from other nodes");
+    }
+    let have_responded = fetch(service, event, list, &tree, &mut wrong).await?;
+    *misses = if have_responded && !wrong.is_empty() { misses.saturating_add(1) } else { 0 };
+    if !wrong.is_empty() {
+        if *misses < MISSES_MAX {
+            return Err(io::Error::new(io::ErrorKind::NotFound, format!("no other node has sent {} missing tiles", wrong.len())));
+        }
+        tracing::error!(%event, tiles = wrong.len(), "parts of a join list are lost, the people in them must join again");
+    }
+    let list = Arc::clone(list);
+    blocking(move || list.complete(tree.count(), wrong)).await
+}
+
+/// Gets tiles from the other nodes, and removes them from `wrong`. Returns whether all nodes that were asked have responded.
+async fn fetch(service: &Service, event: EventId, list: &Arc<JoinList>, tree: &Arc<Tree>, wrong: &mut BTreeSet<u64>) -> io::Result<bool> {
+    let (peers, mut have_responded) = (service.raft.blob_peers(), true);
+    for peer in service.other_replicas(service.event_group(event)) {
+        for tile in wrong.clone() {
+            let Ok(found) = peers.read(peer, tile_name(event, tile), 0, TIMEOUT).await else {
+                // It would not respond for the other tiles either, and each takes as long.
+                have_responded = false;
+                break;
+            };
+            let Some(piece) = found else { continue };
+            let (list, tree) = (Arc::clone(list), Arc::clone(tree));
+            if blocking(move || list.put_tile(tile, &tree, &piece.data)).await? {
+                wrong.remove(&tile);
+            }
+        }
+    }
+    Ok(have_responded)
+}

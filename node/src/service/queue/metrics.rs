@@ -1,0 +1,34 @@
+//! The metrics of queues and waiting lists.
+
+use boxoffice_api::backend::{Measure, Sample};
+use boxoffice_ledger::ids::EventId;
+
+use super::requests::lacks_beacon;
+use crate::service::Service;
+
+impl Service {
+    pub fn of_queues(&self) -> Vec<Measure> {
+        let (mut joined, mut entered, mut turns, mut late) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+        let sample = |event: EventId, value: u64| Sample { labels: vec![("event", event.to_string())], value: value as f64 };
+        let (now, mut checks) = (self.clock(), Vec::new());
+        for replica in self.events.values() {
+            let ledger = replica.read();
+            checks.extend(ledger.events().filter(|sale| sale.waitlist_len() > 0).map(|sale| sample(sale.id(), sale.waitlist_checks())));
+            for (sale, queue) in ledger.events().filter_map(|sale| Some((sale, sale.queue()?))) {
+                joined.push(sample(sale.id(), queue.list().count()));
+                entered.push(sample(sale.id(), queue.entered().into()));
+                turns.push(sample(sale.id(), queue.per_minute()));
+                late.extend(lacks_beacon(queue, now).then_some(sale.id()));
+            }
+        }
+        late.retain(|event| !self.is_over(*event));
+        let late = late.into_iter().map(|event| sample(event, 1)).collect();
+        vec![
+            Measure::gauges("queue_joined", "Length of the queue's join list", joined),
+            Measure::gauges("queue_entered", "How often people entered from the queue", entered),
+            Measure::gauges("queue_turns_per_minute", "People whose turn came within the last minute", turns),
+            Measure::gauges("queue_beacon_is_late", "1 while the draw waits for a value of its beacon that should be published", late),
+            Measure::gauges("waitlist_checks", "How often this node looked at an entry of the waiting list to offer it seats", checks),
+        ]
+    }
+}

@@ -1,0 +1,249 @@
+//! Delivers records from an event group's outbox to the user groups, at least once. The receiver keeps the newest epoch.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_cluster_config::limits::COMMAND_BYTES_MAX;
+use boxoffice_ledger::accounts::AccountLedger;
+use boxoffice_ledger::command::{AccountCommand, Delivery, SeatCommand};
+use boxoffice_ledger::ids::Slot;
+use boxoffice_ledger::outcome::AccountOutcome;
+use boxoffice_ledger::seats::SeatLedger;
+use tokio::time::Instant;
+
+use crate::service::Service;
+use crate::service::workers::{PAUSE, leads, wait_for_work, write};
+
+/// A command takes no more records from this size on, so that two commands fit into one entry. A ticket has about 150 bytes.
+const FULL_BYTES: usize = COMMAND_BYTES_MAX / 2;
+
+/// Commands per user group and round. With four user groups, that is 60,000 tickets per second.
+const COMMANDS_MAX: usize = 16;
+
+/// Minimum time between two rounds. After a quiet period the first delivery is immediate. A round costs an entry in each group that it
+/// serves, so more rounds would cost as much as the sales themselves.
+const ROUNDS_APART: Duration = Duration::from_millis(150);
+/// While records wait for at least [`BUSY_SLOTS`] slots, the user groups take turns. Each is served within this many intervals.
+/// If all were served together, applying their records would delay the sales on the same nodes.
+const TURN_EVERY: usize = 4;
+const BUSY_SLOTS: usize = 100;
+
+/// Where the next round continues.
+#[derive(Default)]
+struct Cursor {
+    /// The first slot for which the last round had no room, or else 0.
+    slot: u32,
+    /// The last user group that was served, and when.
+    last: Option<(GroupId, Instant)>,
+}
+
+impl Cursor {
+    /// The user groups that a round serves. `waiting` has the group of each slot with records.
+    fn receivers(&mut self, waiting: &[GroupId], now: Instant) -> Vec<GroupId> {
+        let mut receivers: Vec<GroupId> = waiting.iter().copied().collect::<BTreeSet<_>>().into_iter().collect();
+        if let Some((last, at)) = self.last.filter(|_| self.slot == 0 && waiting.len() >= BUSY_SLOTS) {
+            // A round that is late makes up for those that it has missed.
+            let intervals = (now - at).div_duration_f64(ROUNDS_APART).round().clamp(1.0, TURN_EVERY as f64) as usize;
+            let served = receivers.partition_point(|receiver| *receiver <= last);
+            receivers.rotate_left(served);
+            receivers.truncate((receivers.len() * intervals).div_ceil(TURN_EVERY));
+        }
+        self.last = receivers.last().map(|last| (*last, now));
+        receivers
+    }
+}
+
+pub async fn run(service: Arc<Service>, group: GroupId) {
+    let note = |waits| {
+        if let Some(wakers) = service.feed.wakers(group) {
+            wakers.note_outbox(waits);
+        }
+    };
+    let mut turn = Cursor::default();
+    loop {
+        note(false);
+        wait_for_work(service.feed.wakers(group).map(|wakers| &wakers.outbox)).await;
+        while leads(&service, group) {
+            let begun = Instant::now();
+            let round = round(&service, group, &mut turn).await;
+            note(round != Some(0));
+            match round {
+                Some(0) => break,
+                Some(_) => tokio::time::sleep_until(begun + ROUNDS_APART).await,
+                None => tokio::time::sleep_until(begun + PAUSE).await,
+            }
+        }
+    }
+}
+
+/// One pass over the outbox. The user groups whose turn it is get their commands, then one entry acknowledges what arrived. Returns the
+/// number of slots that received records, or `None` when nothing arrived although records are waiting.
+async fn round(service: &Service, group: GroupId, turn: &mut Cursor) -> Option<usize> {
+    let loads = take(service, group, turn);
+    if loads.is_empty() {
+        return Some(0);
+    }
+    let deliveries = loads.into_iter().map(|load| async move {
+        let command = AccountCommand::Deliver { records: load.records };
+        let written = write::<AccountLedger>(service, load.receiver, &command).await;
+        let arrived = written.is_ok_and(|applied| applied.outcome == AccountOutcome::Done);
+        arrived.then_some(load.cursors)
+    });
+    let arrived: BTreeMap<u32, u64> = futures::future::join_all(deliveries).await.into_iter().flatten().flatten().collect();
+    if arrived.is_empty() {
+        return None;
+    }
+    let count = arrived.len();
+    let acks = SeatCommand::OutboxAck { acks: arrived.into_iter().collect() };
+    write::<SeatLedger>(service, group, &acks).await.ok()?;
+    Some(count)
+}
+
+/// The waiting records of the user groups whose turn it is.
+fn take(service: &Service, group: GroupId, turn: &mut Cursor) -> Vec<Payload> {
+    let Some(replica) = service.events.get(&group) else { return Vec::new() };
+    let ledger = replica.read();
+    let outbox = ledger.outbox();
+    let receiver = |target: u32| service.user_slot_group(Slot::new((target & 0xfff) as u16));
+    let receivers = turn.receivers(&outbox.targets().map(receiver).collect::<Vec<_>>(), Instant::now());
+    let due = outbox.targets().filter(|target| receivers.contains(&receiver(*target)));
+    let (later, sooner): (Vec<u32>, Vec<u32>) = due.partition(|target| *target < turn.slot);
+    let (loads, left_out) = pack(sooner.into_iter().chain(later).map(|target| (target, outbox.records(target))), receiver);
+    turn.slot = left_out;
+    loads
+}
+
+/// The content of a command to a user group.
+struct Payload {
+    receiver: GroupId,
+    records: Vec<Delivery>,
+    bytes: usize,
+    /// The last record of each slot.
+    cursors: Vec<(u32, u64)>,
+}
+
+impl Payload {
+    fn is_full(&self) -> bool {
+        self.bytes >= FULL_BYTES
+    }
+
+    /// Adds the next records of a slot, as many as fit.
+    fn add<'a>(&mut self, target: u32, records: impl Iterator<Item = (u64, &'a Delivery)>) {
+        let mut last = None;
+        for (sequence, record) in records {
+            if self.is_full() {
+                break;
+            }
+            self.bytes += record.encoded_len();
+            self.records.push(record.clone());
+            last = Some((target, sequence));
+        }
+        self.cursors.extend(last);
+    }
+}
+
+/// Packs the records of each slot into commands to its user group. Also returns the first slot for which there was no room, or else 0.
+///
+/// In one round, a slot has records in only one command. So they arrive in order, and if another command fails, none is acknowledged before
+/// an earlier one has arrived.
+fn pack<'a, R: Iterator<Item = (u64, &'a Delivery)>>(
+    waiting: impl Iterator<Item = (u32, R)>,
+    receiver: impl Fn(u32) -> GroupId,
+) -> (Vec<Payload>, u32) {
+    let mut loads: BTreeMap<GroupId, Vec<Payload>> = BTreeMap::new();
+    let mut left_out = None;
+    for (target, records) in waiting {
+        let receiver = receiver(target);
+        let of_group = loads.entry(receiver).or_default();
+        if of_group.last().is_none_or(Payload::is_full) {
+            if of_group.len() == COMMANDS_MAX {
+                left_out = left_out.or(Some(target));
+                continue;
+            }
+            of_group.push(Payload { receiver, records: Vec::new(), bytes: 0, cursors: Vec::new() });
+        }
+        if let Some(load) = of_group.last_mut() {
+            load.add(target, records);
+        }
+    }
+    (loads.into_values().flatten().collect(), left_out.unwrap_or(0))
+}
+
+#[cfg(test)]
+mod tests {
+    use boxoffice_ledger::command::OrderRecord;
+    use boxoffice_ledger::ids::{EventId, OrderId, SLOT_COUNT, UserId};
+    use boxoffice_ledger::money::Currency;
+    use boxoffice_ledger::states::OrderState;
+    use boxoffice_ledger::time::Timestamp;
+
+    use super::*;
+
+    fn record(receipt: u64) -> Delivery {
+        Delivery::Order(OrderRecord {
+            id: OrderId(receipt.into()),
+            revision: 1,
+            user: UserId(1),
+            event: EventId(1),
+            total: 0,
+            discount: 0,
+            refunded: 0,
+            currency: Currency::parse("EUR").unwrap(),
+            receipt,
+            tickets: 1,
+            confirmed_at: Timestamp(1),
+            state: OrderState::Confirmed,
+        })
+    }
+
+    #[test]
+    fn user_groups_take_turns_only_while_many_slots_wait_and_rounds_keep_up() {
+        let (mut turn, mut now) = (Cursor::default(), Instant::now());
+        let busy: Vec<GroupId> = (0..BUSY_SLOTS as u32).map(|slot| GroupId(slot % 4)).collect();
+        let mut after = |intervals: u32, waiting: &[GroupId], left_out: u32| {
+            (now, turn.slot) = (now + ROUNDS_APART * intervals, left_out);
+            turn.receivers(waiting, now).iter().map(|group| group.0).collect::<Vec<_>>()
+        };
+        assert_eq!(after(0, &busy, 0), [0, 1, 2, 3], "the first delivery is immediate");
+        assert_eq!([(); 5].map(|()| after(1, &busy, 0)), [[0], [1], [2], [3], [0]]);
+        assert_eq!(after(2, &busy, 0), [1, 2], "the last round was slow");
+        assert_eq!(after(100, &busy, 0), [3, 0, 1, 2]);
+        assert_eq!(after(1, &busy, 7), [0, 1, 2, 3], "the last round had no room for all records");
+        assert_eq!(after(1, &busy[1..], 0), [0, 1, 2, 3]);
+        assert_eq!(after(1, &[GroupId(3); BUSY_SLOTS], 0), [3], "a round is empty only if the outbox is");
+    }
+
+    /// More records wait than fit into a round, and every fifth command fails.
+    #[test]
+    fn every_slot_has_its_turn_and_is_acknowledged_without_gaps() {
+        let records: Vec<Delivery> = (1..=10).map(record).collect();
+        let slots = u32::from(SLOT_COUNT);
+        let mut arrived = vec![0; slots as usize];
+        let (mut first, mut rounds, mut failed) = (0, 0, 0);
+        while arrived.iter().any(|last| *last < records.len()) {
+            let left = |slot: u32| (1_u64..).zip(&records).skip(arrived[slot as usize]);
+            let waiting = (first..slots).chain(0..first).filter(|slot| left(*slot).next().is_some());
+            let (loads, next) = pack(waiting.map(|slot| (slot, left(slot))), |slot| GroupId(slot % 4));
+            assert!(loads.len() <= 4 * COMMANDS_MAX && (rounds > 0 || next > 0), "the first round leaves something out");
+            let mut seen = BTreeMap::new();
+            for (number, load) in loads.into_iter().enumerate() {
+                assert!(load.bytes < COMMAND_BYTES_MAX - 1024 && load.cursors.iter().all(|(slot, _)| GroupId(slot % 4) == load.receiver));
+                let before: usize = load.cursors.iter().map(|(slot, _)| arrived[*slot as usize]).sum();
+                let after: usize = load.cursors.iter().map(|(_, last)| *last as usize).sum();
+                assert_eq!(load.records.len(), after - before, "no record is left out");
+                for (slot, last) in load.cursors {
+                    assert_eq!(seen.insert(slot, last), None, "a slot has one command");
+                    if (number + rounds) % 5 > 0 {
+                        arrived[slot as usize] = last as usize;
+                    } else {
+                        failed += 1;
+                    }
+                }
+            }
+            (first, rounds) = (next, rounds + 1);
+        }
+        assert!(failed > 0 && rounds < 20, "{rounds} rounds");
+    }
+}

@@ -1,0 +1,292 @@
+//! Gates: online and offline scans, the data that gates need offline, and the coordinator's report.
+
+use std::collections::BTreeSet;
+use std::time::{Duration, Instant};
+
+use async_trait::async_trait;
+use boxoffice_api::backend::{
+    BackendResult, Caller, Context, EventView, Failure, Found, Freshness, GateInput, GateView, Gates, OfflineScan, Read, RecordQuery,
+    Revision, ScanInput, ScanReport, ScanView, Shown, TicketKey, Uploaded, WriteContext, Written,
+};
+use boxoffice_api::wire::{Named, Text};
+use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_ledger::command::SeatCommand;
+use boxoffice_ledger::ids::{EventId, Request, RequestId, TicketId, UserId};
+use boxoffice_ledger::model::tickets::{Claim, Direction, Scan, ScanReason, Scanned, TicketAction, TicketOutcome};
+use boxoffice_ledger::outcome::Rejection;
+use boxoffice_ledger::seats::Gate;
+use boxoffice_ledger::time::Timestamp;
+
+use crate::service::catalog::event_input::part_of;
+use crate::service::catalog::events::invalid;
+use crate::service::{Service, linearizable};
+use crate::tickets::keys::from_keyboard_input;
+
+/// When a new day of an event begins at its venue, for daily entry. Concerts end after midnight.
+const DAY_BEGINS: jiff::civil::Time = jiff::civil::time(5, 0, 0, 0);
+/// How long a scan waits for the name on its ticket.
+const INITIALS_TIME: Duration = Duration::from_millis(300);
+
+#[async_trait]
+impl Gates for Service {
+    async fn set_gate(&self, write: WriteContext, event: EventId, gate: GateInput) -> BackendResult<Written<()>> {
+        self.own_event(write.cx, write.caller, event).await?;
+        let action = TicketAction::SetGate { gate: gate.name, users: gate.users, is_closed: gate.is_closed };
+        self.staff_write(write, event, SeatCommand::Ticket { request: write.request, event, action }).await
+    }
+
+    async fn add_scanner(&self, write: WriteContext, event: EventId, gate: String) -> BackendResult<Written<(UserId, Timestamp)>> {
+        let doors_close = self.own_event(write.cx, write.caller, event).await?.doors().1;
+        self.check_doors_not_closed(write.cx, doors_close).await?;
+        let user = UserId(part_of(write, "scanner").request.id.0);
+        let action = TicketAction::AddScanner { gate, user };
+        let Written { revision, replayed, .. } =
+            self.staff_write(write, event, SeatCommand::Ticket { request: write.request, event, action }).await?;
+        Ok(Written { value: (user, doors_close), revision, replayed })
+    }
+
+    async fn undo_scan(&self, write: WriteContext, event: EventId, ticket: TicketId, gate: Option<String>) -> BackendResult<Written<()>> {
+        let (known, by) = self.door_event(write.cx, write.caller, event, Gate::allows_scanner).await?;
+        if by.is_some() {
+            self.check_doors_not_closed(write.cx, known.event.doors().1).await?;
+            gate.as_ref().ok_or_else(|| invalid("/gate", "missing", "is required for stewards"))?;
+        }
+        let action = TicketAction::UndoScan { ticket, gate, by };
+        self.staff_write(write, event, SeatCommand::Ticket { request: write.request, event, action }).await
+    }
+
+    async fn scan(&self, cx: Context, caller: Caller, input: ScanInput) -> BackendResult<Written<ScanView>> {
+        let named = match input.event {
+            Some(event) => Some(self.door_event(cx, caller, event, Gate::allows_scanner).await?),
+            None => None,
+        };
+        let claim = self.claim(&input.shown, input.event).ok_or(Failure::NotAdmitted(ScanReason::BadCode))?;
+        let (view, by) = match named {
+            Some(found) if found.0.event.id == claim.event => found,
+            Some(_) => return Err(Failure::NotAdmitted(ScanReason::WrongEvent)),
+            // A scan that names no event counts for the ticket's event, if the caller may scan there.
+            None => match self.door_event(cx, caller, claim.event, Gate::allows_scanner).await {
+                Err(Failure::NotFound(_)) => return Err(Failure::NotAdmitted(ScanReason::WrongEvent)),
+                other => other?,
+            },
+        };
+        let ScanInput { gate, nonce, direction, shown, .. } = input;
+        let made = GateScan { view: &view, gate: &gate, nonce: &nonce, direction, shown: &shown, claim: Some(claim), offline_at: None, by };
+        let applied = self.ticket_write(cx, claim.event, made.request(), made.action(self.clock())).await?;
+        let TicketOutcome::Scanned(Scanned { user, entries, at, .. }) = applied.outcome else { return Err(Failure::Unknown) };
+        // The seat and the type of an issued ticket never change, so this replica is good enough even if it is slightly behind.
+        let (ticket, ticket_type) =
+            self.ask_event(cx, claim.event).ticket(claim.event, claim.ticket).await?.value.ok_or(Failure::Unknown)?;
+        let initials = self.initials(cx, user).await;
+        Ok(applied.written(ScanView { ticket, ticket_type, initials, direction, entries, at }))
+    }
+
+    /// Scans of the same ticket are written in order; others are written concurrently.
+    async fn upload_scans(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+        gate: String,
+        scans: Vec<OfflineScan>,
+    ) -> BackendResult<Written<Vec<Uploaded>>> {
+        let (view, by) = self.door_event(cx, caller, event, Gate::accepts_offline_scans).await?;
+        let claims: Vec<Option<Claim>> = scans.iter().map(|scan| self.claim(&scan.shown, Some(event))).collect();
+        let mut uploaded = Vec::with_capacity(scans.len());
+        let mut last: Option<(Revision, bool)> = None;
+        while uploaded.len() < scans.len() {
+            let from = uploaded.len();
+            let mut seen = BTreeSet::new();
+            let apart = claims[from..].iter().take_while(|claim| claim.is_none_or(|claim| seen.insert(claim.ticket))).count();
+            let wave = (from..from + apart).map(|at| {
+                let OfflineScan { nonce, at: scanned_at, direction, shown } = &scans[at];
+                let (offline_at, claim) = (Some(*scanned_at), claims[at]);
+                let made = GateScan { view: &view, gate: &gate, nonce, direction: *direction, shown, claim, offline_at, by };
+                self.ticket_write(cx, event, made.request(), made.action(*scanned_at))
+            });
+            for done in futures::future::join_all(wave).await {
+                let done = done?;
+                let TicketOutcome::Scanned(scanned) = done.outcome else { return Err(Failure::Unknown) };
+                let newer = last.is_none_or(|(revision, _)| revision.index < done.revision.index);
+                let revision = if newer { done.revision } else { last.map_or(done.revision, |(revision, _)| revision) };
+                last = Some((revision, last.is_none_or(|(_, replayed)| replayed) && done.replayed));
+                uploaded.push(Uploaded { ticket: scanned.ticket.map(Text), conflict: scanned.conflict.map(Named) });
+            }
+        }
+        let (revision, replayed) = last.ok_or(Failure::Unknown)?;
+        Ok(Written { value: uploaded, revision, replayed })
+    }
+
+    async fn gate(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<GateView>> {
+        let (EventView { event, venue, .. }, _) = self.door_event(cx, caller, event, Gate::allows_scanner).await?;
+        let time_zone = venue.time_zone.clone();
+        let sale = self.frozen_sale(cx, event.id).await?;
+        Ok(sale.map(|sale| GateView { event, time_zone, issued: sale.totals().sold, admitted: sale.admitted(), dead: sale.dead_codes() }))
+    }
+
+    async fn scan_report(&self, cx: Context, caller: Caller, event: EventId, limit: usize, from: u32) -> BackendResult<Read<ScanReport>> {
+        self.own_event(cx, caller, event).await?;
+        let Read { value: sale, revision, age_ms } = self.frozen_sale(cx, event).await?;
+        let (inside, admitted) = sale.attendance();
+        let conflict_count = sale.conflict_count();
+        let to = from.saturating_add(u32::try_from(limit).unwrap_or(u32::MAX));
+        let value = ScanReport {
+            issued: sale.totals().sold,
+            admitted,
+            inside,
+            gates: sale.gates().to_vec(),
+            conflict_count,
+            conflicts: (from..to).map_while(|number| Some((number, *sale.conflict(number)?))).collect(),
+            next: (to < conflict_count).then_some(to),
+        };
+        Ok(Read { value, revision, age_ms })
+    }
+
+    async fn door_list(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+        after: Option<TicketId>,
+        limit: usize,
+    ) -> BackendResult<Read<Found<TicketId>>> {
+        let (view, _) = self.door_event(cx, caller, event, Gate::allows_scanner).await?;
+        self.check_doors_not_closed(cx, view.event.doors().1).await?;
+        self.audit_door_list(cx, caller, event).await?;
+        self.tickets_of_event(cx, view, RecordQuery { text: None, state: None, after, limit }).await
+    }
+
+    fn ticket_keys(&self) -> Vec<TicketKey> {
+        self.keyring.public().map(|(id, public)| TicketKey { id, public }).collect()
+    }
+}
+
+impl Service {
+    /// What a gate was shown; `None` for a code that is not valid. A ticket from the door list belongs to the gate's event.
+    fn claim(&self, shown: &Shown, event: Option<EventId>) -> Option<Claim> {
+        match shown {
+            Shown::Ticket(ticket) => Some(Claim { event: event?, ticket: *ticket, epoch: 0 }),
+            Shown::Code(code) => {
+                let pass = self.keyring.verify(&from_keyboard_input(code))?;
+                Some(Claim { event: pass.event, ticket: pass.ticket, epoch: pass.epoch })
+            }
+        }
+    }
+
+    async fn check_doors_not_closed(&self, cx: Context, doors_close: Timestamp) -> BackendResult<()> {
+        if doors_close > self.clock() {
+            return Ok(());
+        }
+        Err(Failure::Rejected(Rejection::WrongState { detail: "the doors have closed".into() }, self.fresh(cx, CATALOG).await?.0))
+    }
+
+    /// Returns the event if the caller may scan there. The organiser and operators may scan at every gate. Other accounts need a gate that
+    /// accepts them, which `lets` checks. Also returns the account to check at the gate; `None` for the organiser and operators.
+    async fn door_event(
+        &self,
+        cx: Context,
+        caller: Caller,
+        event: EventId,
+        lets: fn(&Gate, Option<UserId>) -> bool,
+    ) -> BackendResult<(EventView, Option<UserId>)> {
+        let view = self.find(cx, &self.catalog, |catalog| self.listing(catalog, event)).await?.ok_or(Failure::NotFound("event"))?.value;
+        if self.may_manage(caller, &view.event) {
+            return Ok((view, None));
+        }
+        // Another node may have just added the gate.
+        for cx in [cx, linearizable(cx)] {
+            if self.ask_event(cx, event).gates(event).await?.value.iter().any(|gate| lets(gate, Some(caller.user))) {
+                return Ok((view, Some(caller.user)));
+            }
+        }
+        Err(Failure::NotFound("event"))
+    }
+
+    /// The initials of a user; none if their shard is slow, because people are waiting at the gate.
+    async fn initials(&self, cx: Context, user: Option<UserId>) -> String {
+        let Some(user) = user else { return String::new() };
+        let cx = Context { freshness: Freshness::Local, deadline: cx.deadline.min(Instant::now() + INITIALS_TIME), ..cx };
+        let found = self.ask_user(cx, user).people(vec![user]).await.ok().and_then(|mut people| people.value.pop());
+        let name = found.map(|(_, name, _)| name).unwrap_or_default();
+        name.split_whitespace().filter_map(|word| word.chars().next()).take(3).flat_map(char::to_uppercase).collect()
+    }
+}
+
+/// A scan by a gate.
+struct GateScan<'a> {
+    view: &'a EventView,
+    gate: &'a str,
+    nonce: &'a str,
+    direction: Direction,
+    shown: &'a Shown,
+    claim: Option<Claim>,
+    offline_at: Option<Timestamp>,
+    by: Option<UserId>,
+}
+
+impl GateScan<'_> {
+    /// The same for every retry of this scan, on any node. Another code with the same nonce gives the same id with another fingerprint,
+    /// which the ledger refuses.
+    fn request(&self) -> Request {
+        let kind: &[u8] = if self.offline_at.is_some() { b"offline" } else { b"online" };
+        let id = self.hash(&[kind, self.gate.as_bytes(), self.nonce.as_bytes()]);
+        let claim = self.claim.map_or((0, 0), |claim| (claim.ticket.0, claim.epoch));
+        // Codes that could not be verified differ only by their text.
+        let code = match self.shown {
+            Shown::Code(code) if self.claim.is_none() => code,
+            _ => "",
+        };
+        let direction = [self.direction as u8];
+        let print = self.hash(&[&claim.0.to_le_bytes(), &claim.1.to_le_bytes(), &direction, code.as_bytes()]);
+        Request { id: RequestId(id), fingerprint: print as u64 }
+    }
+
+    /// `at` is the time of the scan.
+    fn action(&self, at: Timestamp) -> TicketAction {
+        TicketAction::Scan(Scan {
+            gate: self.gate.to_owned(),
+            nonce: self.hash(&[self.gate.as_bytes(), self.nonce.as_bytes()]) as u64,
+            direction: self.direction,
+            claim: self.claim,
+            doors: self.view.event.doors(),
+            offline_at: self.offline_at,
+            by: self.by,
+            is_by_hand: matches!(self.shown, Shown::Ticket(_)),
+            day_began: day_began(at, &self.view.venue.time_zone).unwrap_or(Timestamp(0)),
+        })
+    }
+
+    /// Each part is preceded by its length, so that different lists of parts have different hashes.
+    fn hash(&self, parts: &[&[u8]]) -> u128 {
+        let mut hasher = blake3::Hasher::new_derive_key("boxoffice 2026 scan");
+        hasher.update(&self.view.event.id.0.to_le_bytes());
+        for part in parts {
+            hasher.update(&(part.len() as u64).to_le_bytes());
+            hasher.update(part);
+        }
+        let mut id = [0_u8; 16];
+        id.copy_from_slice(&hasher.finalize().as_bytes()[..16]);
+        u128::from_le_bytes(id)
+    }
+}
+
+/// The last time at or before `at` when it was [`DAY_BEGINS`] in the zone.
+fn day_began(at: Timestamp, zone: &str) -> Option<Timestamp> {
+    let local = jiff::Timestamp::from_microsecond(i64::try_from(at.0).ok()?).ok()?.in_tz(zone).ok()?;
+    let day = if local.time() < DAY_BEGINS { local.date().yesterday().ok()? } else { local.date() };
+    Some(Timestamp(u64::try_from(day.to_datetime(DAY_BEGINS).in_tz(zone).ok()?.timestamp().as_microsecond()).ok()?))
+}
+
+#[cfg(test)]
+mod tests {
+    use boxoffice_api::wire::Rfc3339;
+
+    use super::*;
+
+    #[test]
+    fn the_night_belongs_to_the_day_before() {
+        let began = |text| Rfc3339(day_began(Rfc3339::parse(text).unwrap().0, "Europe/Berlin").unwrap()).to_string();
+        assert_eq!(began("2031-07-12T02:30:00+02:00"), "2031-07-11T03:00:00Z");
+        assert_eq!(began("2031-07-12T05:00:00+02:00"), "2031-07-12T03:00:00Z");
+    }
+}

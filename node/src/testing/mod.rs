@@ -1,0 +1,6 @@
+//! Hooks for the simulator, the fault tests and the fuzzers. The server switches none of them on.
+
+pub mod fuzz;
+pub(crate) mod planted;
+pub mod season;
+pub mod sim;

@@ -1,0 +1,46 @@
+//! The bugs of [`boxoffice_raft::testing::planted`] that concern ledgers and money, in wrappers around the state machines and the payment provider.
+//!
+//! No wrapper can cause the following ones. Each has a switch at the rule that it breaks.
+//!
+//! | bug | what is wrong |
+//! |---|---|
+//! | `archived-created-again` | a late command to create an archived event puts it on sale again |
+//! | `votes-without-archive` | a new node becomes a voter before it has the archive files |
+//! | `backup-log-before-files` | a backup copies archive files after the log that lists them |
+//! | `backup-newest-file-only` | a backup copies only the newest archive file of each event |
+//! | `cache-serves-old-row` | a cached order is used although its event has a newer file |
+//! | `refused-before-gone` | a removed node is refused while it still votes |
+//! | `cached-session` | a session of another shard is checked only once |
+//! | `backup-without-group` | a backup leaves out the groups of other shards |
+
+mod archive;
+mod machine;
+mod provider;
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use boxoffice_ledger::ids::SessionId;
+use boxoffice_raft::state_machine::Machines;
+use parking_lot::Mutex;
+
+use crate::payments::PaymentProvider;
+use crate::start::Replicas;
+use provider::PlantedProvider;
+
+/// Wraps the state machines of a node and its payment provider.
+pub fn plant(replicas: &Replicas, machines: Machines, provider: Arc<dyn PaymentProvider>) -> (Machines, Arc<dyn PaymentProvider>) {
+    if !boxoffice_raft::testing::planted::is_enabled() {
+        return (machines, provider);
+    }
+    if boxoffice_raft::testing::planted::has("archived-created-again") {
+        boxoffice_ledger::testing::planted::create_archived_events();
+    }
+    (machine::wrap(replicas, machines), Arc::new(PlantedProvider(provider)))
+}
+
+/// Whether the bug `cached-session` is planted, and this session was checked before.
+pub fn is_cached(session: Option<SessionId>) -> bool {
+    static CHECKED: Mutex<BTreeSet<SessionId>> = Mutex::new(BTreeSet::new());
+    boxoffice_raft::testing::planted::has("cached-session") && session.is_some_and(|session| !CHECKED.lock().insert(session))
+}

@@ -1,0 +1,181 @@
+//! Sells and archives events in one event group and one user group, in simulated time and without Raft. `bench archive` uses it to fill
+//! ledgers with years of sales, and tests use it for realistic events.
+
+use std::ops::RangeInclusive;
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, bail};
+use boxoffice_cluster_config::limits::PLAN_CHUNK_BYTES;
+use boxoffice_ledger::accounts::AccountLedger;
+use boxoffice_ledger::command::{
+    AccountCommand, ArchiveCommand, ArchiveFile, Choice, HoldBounds, Mail, RefundPolicy, SaleAction, SaleTerms, SeatCommand,
+};
+use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, Request, RequestId, Slot, UserId};
+use boxoffice_ledger::machine::Machine;
+use boxoffice_ledger::model::plan::{Level, LevelIndex, Plan, Point, Row, Seat, SeatIndex, SeatKind, Section, encode_plan};
+use boxoffice_ledger::model::tickets::EntryTerms;
+use boxoffice_ledger::money::Currency;
+use boxoffice_ledger::outcome::SeatOutcome;
+use boxoffice_ledger::seats::SeatLedger;
+use boxoffice_ledger::time::{Millis, Timestamp};
+
+use crate::archive::files::pack;
+use crate::service::chunks;
+
+const PLAN: PlanHash = PlanHash([1; 32]);
+const PRICE: u64 = 4_500;
+const ROW_SEATS: u32 = 40;
+const SECTION_ROWS: u32 = 50;
+
+pub struct Season {
+    pub seats: SeatLedger,
+    pub accounts: AccountLedger,
+    at: Timestamp,
+    random: blake3::OutputReader,
+}
+
+/// An event that was archived.
+pub struct Archived {
+    pub event: EventId,
+    pub file: ArchiveFile,
+    pub content: Vec<u8>,
+    /// The size of the file on disk.
+    pub file_bytes: usize,
+    /// How long the group applied the command.
+    pub applied_in: Duration,
+}
+
+impl Season {
+    /// Empty ledgers, with the plan of a hall that has at least this many seats.
+    pub fn new(seats: u32) -> anyhow::Result<Self> {
+        let (at, random) = (Timestamp(1_790_000_000_000_000), blake3::Hasher::new().finalize_xof());
+        let mut season = Self { seats: SeatLedger::default(), accounts: AccountLedger::default(), at, random };
+        for chunk in chunks(PLAN, &encode_plan(&hall(seats))) {
+            season.apply(&SeatCommand::PlanChunk(chunk))?;
+        }
+        Ok(season)
+    }
+
+    /// Creates an event, and sells this many paid orders to random ones of `buyers` people. The orders have each size in turn.
+    pub fn sell(&mut self, orders: u32, sizes: RangeInclusive<u32>, buyers: u64) -> anyhow::Result<EventId> {
+        // One of eight groups has an eighth of the slots.
+        let event = EventId::new(self.at.as_millis(), Slot::new(self.draw() as u16 & !7), self.draw());
+        let terms = SaleTerms {
+            offer_ttl: None,
+            currency: Currency::parse("EUR").context("not a currency")?,
+            prices: vec![PRICE],
+            per_user_limit: 0,
+            lapses_max: 0,
+            hold_ttl: Millis::from_mins(8),
+            orphan_rule: false,
+            opens_at: None,
+            opens_by_hand: false,
+            refunds: RefundPolicy::default(),
+            entry: EntryTerms::default(),
+            pricing: Vec::new(),
+            ticket_types: Vec::new(),
+            version: 0,
+        };
+        self.apply(&SeatCommand::CreateEvent { event, plan: PLAN, terms })?;
+        let request = self.request();
+        self.apply(&SeatCommand::SetSale { request, event, action: SaleAction::Open })?;
+        let mut sold = 0;
+        for size in sizes.cycle().take(orders as usize) {
+            let buyer = self.draw() % u128::from(buyers);
+            self.buy(event, UserId::new(1, Slot::new(buyer as u16), buyer), (sold..sold + size).map(SeatIndex).collect())?;
+            self.deliver()?;
+            sold += size;
+        }
+        Ok(event)
+    }
+
+    /// Archives an event, as a node does once every replica has the file.
+    pub fn archive(&mut self, event: EventId) -> anyhow::Result<Archived> {
+        let sale = self.seats.event(event).context("the event is not in memory")?;
+        let encoded = self.seats.archive_codec().encode(sale).map_err(anyhow::Error::msg)?;
+        let (id, packed) = pack(event.slot(), &encoded.content)?;
+        let file = ArchiveFile { id, bytes: encoded.content.len().try_into()?, digest: encoded.file_digest };
+        let applied_in = self.apply(&SeatCommand::Archive(ArchiveCommand::Archive { event, file, digest: encoded.digest, fences: 0 }))?;
+        Ok(Archived { event, file, content: encoded.content, file_bytes: packed.len(), applied_in })
+    }
+
+    /// Brings an event back. Returns how long the group applied the slowest piece.
+    pub fn recall(&mut self, archived: &Archived) -> anyhow::Result<Duration> {
+        let mut slowest = Duration::ZERO;
+        for (offset, bytes) in (0..).step_by(PLAN_CHUNK_BYTES).zip(archived.content.chunks(PLAN_CHUNK_BYTES)) {
+            let piece = ArchiveCommand::Recall { event: archived.event, file: archived.file.id, offset, bytes: bytes.to_vec() };
+            slowest = slowest.max(self.apply(&SeatCommand::Archive(piece))?);
+        }
+        Ok(slowest)
+    }
+
+    /// Lets time pass, in which ended holds are forgotten.
+    pub fn wait(&mut self, time: Millis) {
+        self.at = self.at.plus(time);
+        self.seats.apply(self.at, &SeatCommand::Pulse, &mut Vec::new());
+    }
+
+    fn buy(&mut self, event: EventId, user: UserId, seats: Vec<SeatIndex>) -> anyhow::Result<()> {
+        let (ms, slot, authorized) = (self.at.as_millis(), event.slot(), PRICE * seats.len() as u64);
+        let (hold, attempt) = (HoldId::new(ms, slot, self.draw()), AttemptId::new(ms, slot, self.draw()));
+        let order = OrderId::for_tickets(ms, slot, self.draw());
+        // As long and as random as Stripe's ids.
+        let (method, reference) = (format!("pm_{:024x}", self.draw() >> 32), format!("pi_{:024x}", self.draw() >> 32));
+        let (choice, bounds) = (Choice::Chosen { seats, areas: Vec::new() }, HoldBounds::default());
+        let commands = [
+            SeatCommand::Hold { request: self.request(), event, hold, user, choice, expect_total: None, promo: None, bounds },
+            SeatCommand::PayBegin { request: self.request(), event, hold, user, order, attempt, method, card: Some(self.draw() as u64) },
+            SeatCommand::Confirm { event, order, attempt, authorized, reference },
+            SeatCommand::Captured { event, order, attempt },
+        ];
+        commands.iter().try_for_each(|command| self.apply(command).map(drop))
+    }
+
+    /// Does the work of the outbox worker and the e-mail worker.
+    fn deliver(&mut self) -> anyhow::Result<()> {
+        for target in self.seats.outbox_targets() {
+            let (numbers, records): (Vec<u64>, Vec<_>) =
+                self.seats.outbox_records(target, usize::MAX).into_iter().map(|(number, record)| (number, record.clone())).unzip();
+            self.accounts.apply(self.at, &AccountCommand::Deliver { records }, &mut Vec::new());
+            self.apply(&SeatCommand::OutboxAck { acks: numbers.last().map(|last| (target, *last)).into_iter().collect() })?;
+        }
+        let numbers = self.accounts.notices().waiting(Mail::Transactional).map(|queued| queued.number).collect();
+        self.accounts.apply(self.at, &AccountCommand::Mailed { mail: Mail::Transactional, numbers }, &mut Vec::new());
+        Ok(())
+    }
+
+    fn apply(&mut self, command: &SeatCommand) -> anyhow::Result<Duration> {
+        self.at = self.at.plus(Millis(1));
+        let begun = Instant::now();
+        match self.seats.apply(self.at, command, &mut Vec::new()).outcome {
+            SeatOutcome::Rejected(rejection) => bail!("the ledger refused a command: {rejection:?}"),
+            _ => Ok(begun.elapsed()),
+        }
+    }
+
+    fn request(&mut self) -> Request {
+        Request { id: RequestId(self.draw()), fingerprint: 0 }
+    }
+
+    /// The same numbers in every run.
+    fn draw(&mut self) -> u128 {
+        let mut bytes = [0; 16];
+        self.random.fill(&mut bytes);
+        u128::from_le_bytes(bytes)
+    }
+}
+
+fn hall(seats: u32) -> Plan {
+    let seat = |row: u32, place: u32| Seat {
+        name: (place + 1).to_string(),
+        level: LevelIndex(0),
+        at: Point { x: (row / SECTION_ROWS * 2_500 + place * 50) as i32, y: (row % SECTION_ROWS * 100) as i32 },
+        kind: SeatKind::Standard,
+    };
+    let row = |row: u32| Row { name: (row % SECTION_ROWS + 1).to_string(), seats: (0..ROW_SEATS).map(|place| seat(row, place)).collect() };
+    let rows: Vec<Row> = (0..seats.div_ceil(ROW_SEATS)).map(row).collect();
+    let sections = (101..)
+        .zip(rows.chunks(SECTION_ROWS as usize))
+        .map(|(number, rows)| Section { name: format!("Block {number}"), rows: rows.to_vec() });
+    Plan { name: "Hall".into(), levels: vec![Level { name: "All".into(), color: 0 }], sections: sections.collect(), ..Plan::default() }
+}

@@ -1,0 +1,49 @@
+//! Layout of a data directory, and its small files, which start with a checksum.
+
+use std::io::{self, ErrorKind};
+use std::path::{Path, PathBuf};
+
+use crc32c::crc32c;
+
+use super::Disk;
+
+/// The file that names the owner of a data directory.
+pub const IDENTITY_FILE: &str = "identity";
+
+pub fn log_dir(data_dir: &Path) -> PathBuf {
+    data_dir.join("log")
+}
+
+pub fn snapshot_dir(data_dir: &Path) -> PathBuf {
+    data_dir.join("snapshots")
+}
+
+/// Whether a data directory already belongs to a node.
+pub fn is_claimed(disk: &dyn Disk, dir: &Path) -> bool {
+    disk.exists(&dir.join(IDENTITY_FILE)) || disk.exists(&dir.join("log"))
+}
+
+/// Reads a file of [`write_checked`] and verifies its checksum.
+pub fn read_checked(disk: &dyn Disk, path: &Path) -> io::Result<Vec<u8>> {
+    let file = disk.open(path)?;
+    let size = usize::try_from(file.size()?).unwrap_or(usize::MAX).min(1 << 20);
+    let mut bytes = vec![0; size];
+    let read = file.read_at(0, &mut bytes)?;
+    bytes.truncate(read);
+    match bytes.split_first_chunk::<4>() {
+        Some((checksum, rest)) if u32::from_le_bytes(*checksum) == crc32c(rest) => Ok(rest.to_vec()),
+        _ => Err(io::Error::new(ErrorKind::InvalidData, "checksum mismatch")),
+    }
+}
+
+/// Writes a small file with a checksum. After a crash, either the old or the new version exists.
+pub fn write_checked(disk: &dyn Disk, dir: &Path, name: &str, bytes: &[u8]) -> io::Result<()> {
+    let temporary = dir.join(format!("{name}.tmp"));
+    let file = disk.create(&temporary)?;
+    let mut all = crc32c(bytes).to_le_bytes().to_vec();
+    all.extend_from_slice(bytes);
+    file.write_at(0, &all)?;
+    file.sync_all()?;
+    disk.rename(&temporary, &dir.join(name))?;
+    disk.sync_dir(dir)
+}

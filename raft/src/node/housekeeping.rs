@@ -1,0 +1,275 @@
+//! Periodic work of a node: heartbeats, pings, snapshots, purges, pulses, and pausing replication to followers that lag too far behind.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use boxoffice_cluster_config::ids::NodeId;
+use boxoffice_cluster_config::request_tag::RequestTag;
+use futures::StreamExt;
+use futures::stream::FuturesUnordered;
+use openraft::async_runtime::WatchReceiver;
+use tokio::sync::{Notify, Semaphore};
+use tokio::time::{Instant, MissedTickBehavior, interval, sleep, sleep_until, timeout};
+use tracing::Span;
+
+use crate::blocking::blocking;
+use crate::env::Lane;
+use crate::group::adapter::Raft;
+use crate::group::core::GroupCore;
+use crate::group::digests::{Comparison, PeerDigests};
+use crate::group::queue::Proposal;
+use crate::log::Log;
+use crate::peers::outages::{Change, PeerLog};
+use crate::peers::{CallError, PeerClient};
+use crate::proto::{self, reply, request};
+use crate::time::ClusterTime;
+
+const PING_EVERY: Duration = Duration::from_secs(1);
+const PING_MAX: Duration = Duration::from_millis(800);
+/// Pause between two rounds of pings to nodes whose start is not checked yet.
+const CHECK_PAUSE: Duration = Duration::from_millis(20);
+/// How often the acknowledgements of peers are saved. At most one second of them may be missing on disk.
+const SAVE_EVERY: Duration = Duration::from_millis(900);
+const ROUND_EVERY: Duration = Duration::from_millis(200);
+const PULSE_EVERY: Duration = Duration::from_millis(50);
+/// How long a proposed pulse may take before another one is tried.
+const PULSE_MAX: Duration = Duration::from_secs(5);
+/// A follower that responded within this time counts as alive.
+const ALIVE: Duration = Duration::from_secs(3);
+/// How long replication to a lagging follower is paused: long enough for a purge, short enough to resume soon.
+const CUT_OFF: Duration = Duration::from_secs(3);
+
+/// Asks every peer for its clock, health and digests.
+pub async fn ping(peers: Arc<PeerClient>, time: Arc<ClusterTime>, groups: Vec<Arc<GroupCore>>) {
+    let mut comparison = Comparison::new(groups);
+    let mut ticks = interval(PING_EVERY);
+    ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut quickly = 20;
+    let mut log = PeerLog::new();
+    loop {
+        // Ping more often at first: a new cluster waits for all its nodes.
+        if quickly > 0 && peers.reachable(PING_EVERY * 3) <= peers.others().count() {
+            quickly -= 1;
+            tokio::time::sleep(Duration::from_millis(50)).await;
+        } else {
+            ticks.tick().await;
+        }
+        let own = comparison.begin();
+        let calls = peers.others().map(|peer| {
+            let (peers, time, own) = (&peers, &time, &own);
+            async move { (peer, ping_one(peers, time, peer, own).await) }
+        });
+        let mut responses: Vec<PeerDigests> = Vec::new();
+        for (peer, response) in futures::future::join_all(calls).await {
+            let node = NodeId(peer);
+            match (log.record_ping(peer, response.is_ok()), &response) {
+                (Some(Change::Gone), Err(error)) => tracing::warn!(%node, %error, "node unreachable"),
+                (Some(Change::Back(after)), _) => tracing::info!(%node, after_s = after.as_secs(), "node reachable again"),
+                _ => {}
+            }
+            responses.extend(response.ok().map(|digests| (peer, digests)));
+        }
+        let book = peers.book().current();
+        comparison.end(&own, &responses, &book);
+        time.set_members(book.members.len());
+        time.correct();
+    }
+}
+
+/// Pings one peer and returns its digests at the entries of `own`.
+async fn ping_one(
+    peers: &PeerClient,
+    time: &ClusterTime,
+    peer: u64,
+    own: &[proto::GroupDigest],
+) -> Result<Vec<proto::GroupDigest>, CallError> {
+    let sent = Instant::now();
+    let revision = peers.book().current().revision;
+    let ping = proto::Ping { revision, synced: peers.synced().all(), compare: own.to_vec() };
+    let response = peers.call(peer, 0, Lane::Heartbeat, request::Body::Ping(ping), PING_MAX).await?;
+    let reply::Body::Pong(pong) = response else { return Ok(Vec::new()) };
+    let is_known = peers.check_start(peer, &pong).await;
+    if let Some(book) = pong.book.clone() {
+        peers.replace_book(book.into());
+    }
+    if !is_known {
+        return Ok(Vec::new());
+    }
+    time.report(peer, pong.wall_us, pong.cluster_us, sent.elapsed());
+    if !time.is_agreed() {
+        // A leader waits until time is agreed. It must not wait for a peer that does not respond as well.
+        time.correct();
+    }
+    peers.record_pong(peer, &pong);
+    peers.settings().record_peer(peer, pong.settings);
+    Ok(pong.digests)
+}
+
+/// Pings nodes whose start is not checked yet, without waiting for the next round: they cannot take part until then.
+pub async fn check_starts(peers: Arc<PeerClient>, time: Arc<ClusterTime>) {
+    let (mut pings, mut next_at) = (FuturesUnordered::new(), Instant::now());
+    loop {
+        let unknown = async {
+            sleep_until(next_at).await;
+            peers.records().wait_for_ping_requests().await
+        };
+        tokio::select! {
+            nodes = unknown => {
+                pings.extend(nodes.into_iter().map(|node| ping_one(&peers, &time, node, &[])));
+                next_at = Instant::now() + CHECK_PAUSE;
+            }
+            Some(_) = pings.next(), if !pings.is_empty() => {}
+        }
+    }
+}
+
+/// Saves the records of peers periodically.
+pub async fn save_records(peers: Arc<PeerClient>) {
+    loop {
+        sleep(SAVE_EVERY).await;
+        if let Err(error) = peers.records().save().await {
+            tracing::warn!(%error, "failed to store the acknowledgements of peers");
+        }
+    }
+}
+
+/// Sends the heartbeats of all groups that this node leads at the same moment, so that they share frames and wake-ups.
+pub async fn heartbeat(groups: Vec<Arc<GroupCore>>, every: Duration) {
+    let mut ticks = interval(every);
+    ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    loop {
+        ticks.tick().await;
+        groups.iter().for_each(|core| switch_election_timer(core));
+        let led = groups.iter().filter(|core| core.leadership().is_leader);
+        let beats = led.filter_map(|core| core.raft()).map(|raft| async move { raft.trigger().heartbeat().await });
+        // A stopped core needs no heartbeat, and a stuck one must not delay the others.
+        let _ = timeout(every / 4, futures::future::join_all(beats)).await;
+    }
+}
+
+/// Lets a core check its election timeout only if that could expire before the next call. Other checks would find nothing. The lease is not
+/// taken into account, because a leadership transfer ends it.
+fn switch_election_timer(core: &GroupCore) {
+    let early = Duration::from_millis(core.tuning.election_min_ms.saturating_sub(core.tuning.heartbeat_ms));
+    let could_expire = core.contact_age().is_none_or(|age| age > early);
+    if let Some(raft) = core.raft() {
+        raft.runtime_config().tick(could_expire);
+    }
+}
+
+/// Proposes a pulse in every group that this node leads, if something waits for a deadline and no other command advances the time.
+pub async fn pulse(groups: Vec<Arc<GroupCore>>) {
+    let mut ticks = interval(PULSE_EVERY);
+    ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    loop {
+        ticks.tick().await;
+        for core in &groups {
+            if !core.progress.pulse_due() || !core.leadership().is_leader || !core.queue.is_idle() {
+                continue;
+            }
+            let Some(pulse) = core.progress.pulse() else { continue };
+            // The outcome does not matter: if the pulse fails, the next tick proposes another one.
+            let proposal = Proposal {
+                command: pulse,
+                deadline: Instant::now() + PULSE_MAX,
+                request: RequestTag::NONE,
+                span: Span::none(),
+                resets_time: false,
+            };
+            if let Ok((_, outcome)) = core.queue.push(proposal) {
+                core.runtime.spawn(async move { drop(timeout(PULSE_MAX, outcome).await) });
+            }
+        }
+    }
+}
+
+/// Takes snapshots, one at a time, and purges the entries that they cover.
+pub async fn snapshots(groups: Vec<Arc<GroupCore>>, log: Log, building: Arc<Semaphore>, wake: Arc<Notify>) {
+    loop {
+        // A missed notification only delays the work until the next round.
+        let _ = timeout(ROUND_EVERY, wake.notified()).await;
+        let pinning = log.pinning_groups();
+        for core in &groups {
+            let Some(raft) = core.raft() else { continue };
+            let purged = core.group_log.state().purged.map_or(0, |purged| purged.index);
+            // As long as the backup needs the entries, another snapshot frees no space.
+            let pins = pinning.contains(&core.id.0) && core.purge_max() > purged;
+            let wanted = core.progress.snapshot_due() || (pins && core.progress.entries_since_snapshot() > 0);
+            if wanted && log.writable() && core.snapshots.has_room() && building.available_permits() > 0 {
+                build(core, &raft).await;
+            }
+            purge(core, &raft, purged, pins).await;
+        }
+    }
+}
+
+/// Triggers a snapshot and waits up to 10 seconds for it, so that builds do not overlap.
+async fn build(core: &GroupCore, raft: &Raft) {
+    let before = core.snapshots.newest().map(|snapshot| snapshot.last);
+    if raft.trigger().snapshot().await.is_err() {
+        return;
+    }
+    let begun = Instant::now();
+    while core.snapshots.newest().map(|snapshot| snapshot.last) == before && begun.elapsed() < Duration::from_secs(10) {
+        tokio::time::sleep(Duration::from_millis(5)).await;
+    }
+}
+
+async fn purge(core: &GroupCore, raft: &Raft, purged: u64, pins: bool) {
+    let step = (core.tuning.keep_entries / 16).max(1);
+    let mut bound = core.purge_bound();
+    if pins {
+        let store = core.snapshots.clone();
+        // After this purge, the older snapshot is of no use. Verify the newer one first.
+        match blocking(core.context.inline, move || store.verify_newest()).await {
+            Ok(newest) => bound = bound.max(newest.unwrap_or(0)),
+            Err(error) => tracing::error!(group = %core.id, %error, "newest snapshot unreadable, keeping the log"),
+        }
+    }
+    track_catch_up(core, raft);
+    bound = bound.min(core.purge_max()).min(core.needed_after());
+    if bound < purged + step && !(pins && bound > purged) {
+        return;
+    }
+    if raft.trigger().purge_log(bound).await.is_ok() {
+        pause_lagging_followers(core, raft, bound);
+    }
+}
+
+/// A follower that received a snapshot needs the log after it, until it lags by no more than `keep_entries`.
+fn track_catch_up(core: &GroupCore, raft: &Raft) {
+    let Some(sent) = core.snapshots.needed_after() else { return };
+    let last = core.group_log.state().last.map_or(0, |last| last.index);
+    let kept = last.saturating_sub(core.tuning.keep_entries);
+    let receiver = raft.metrics();
+    let metrics = receiver.borrow_watched();
+    let matched = metrics.replication.iter().flatten().filter(|(follower, _)| **follower != core.node.0);
+    let matched: Vec<(u64, u64)> = matched.map(|(follower, id)| (*follower, id.as_ref().map_or(0, |id| id.index))).collect();
+    if matched.iter().all(|(_, matched)| *matched >= kept) {
+        core.snapshots.mark_caught_up();
+    } else if matched.iter().any(|(follower, matched)| (sent..kept).contains(matched) && core.peers.is_alive(*follower, ALIVE)) {
+        core.snapshots.mark_installed();
+    }
+}
+
+/// Pauses replication to followers that lag too far behind while the disk is full, because they keep this leader from purging. They get a
+/// snapshot afterwards.
+fn pause_lagging_followers(core: &GroupCore, raft: &Raft, bound: u64) {
+    if !core.log.is_full() {
+        return;
+    }
+    let receiver = raft.metrics();
+    let metrics = receiver.borrow_watched();
+    let (Some(replication), Some(last)) = (&metrics.replication, metrics.last_log_index) else { return };
+    for (follower, matched) in replication {
+        let matched = matched.as_ref().map_or(0, |id| id.index);
+        let lags = last.saturating_sub(matched) > core.tuning.lag_entries_max;
+        if *follower != core.node.0 && lags && matched < bound && !core.is_replication_paused(*follower) {
+            // An unreachable follower always lags. That was already logged when it became unreachable.
+            if core.peers.health(*follower, PING_EVERY * 3).is_some() {
+                tracing::warn!(group = %core.id, follower, matched, last, "follower too far behind, replication paused");
+            }
+            core.pause_replication(*follower, Instant::now() + CUT_OFF);
+        }
+    }
+}

@@ -1,0 +1,5 @@
+//! Hooks for the fault tests and the fuzzers. The server switches none of them on.
+
+pub mod crash;
+pub mod fuzz;
+pub mod planted;

@@ -1,0 +1,13 @@
+//! Holds, seat maps, prices, promo codes and waiting lists.
+
+mod book_seat;
+mod box_office;
+mod hold_expiry;
+mod idempotent_retry;
+mod no_double_booking;
+mod prices;
+mod promos;
+mod sale_times;
+mod seat_map;
+mod sold_out;
+mod waitlist;

@@ -1,0 +1,10 @@
+//! Events, venues, imports and search.
+
+pub mod corrections;
+mod create_event;
+mod import;
+mod owners;
+mod popularity;
+mod reads;
+mod search;
+mod view_event;

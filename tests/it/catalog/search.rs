@@ -1,0 +1,104 @@
+//! "Search events (full text)": `GET /event/search/{query}` finds an event by any of its words, on every node, shortly after it was
+//! created.
+
+use std::time::Duration;
+
+use boxoffice_tests::http::{Client, TIMEOUT};
+use boxoffice_tests::shop::{self, Terms};
+use serde_json::json;
+
+use crate::shared::{cluster, coordinator};
+
+#[tokio::test]
+async fn an_event_is_found_by_its_words_on_every_node() {
+    let name = "Quixotic Zephyr Orchestra".to_owned();
+    let event = shop::put_on_sale(&coordinator(), &Terms { name, ..Terms::free(2) }).await;
+    for node in 1..=3 {
+        let client = Client::at(&cluster().url(node));
+        for query in ["quixotic", "ZEPHYR%20orchestra", "zephyr%20testville"] {
+            let found = shop::eventually(&format!("node {node} finds {query}"), TIMEOUT, async || {
+                let page = client.get(&format!("/event/search/{query}")).await.expect(200);
+                page["data"].as_array().expect("a list").iter().find(|found| found["id"] == event.as_str()).cloned()
+            })
+            .await;
+            assert_eq!(found["name"], "Quixotic Zephyr Orchestra");
+        }
+        let none = client.get("/event/search/xylophagous").await.expect(200);
+        assert_eq!(none["data"].as_array().map(Vec::len), Some(0));
+    }
+}
+
+#[tokio::test]
+async fn one_word_too_many_still_finds_the_event() {
+    let name = "Nocturnal Wireless".to_owned();
+    let event = shop::put_on_sale(&coordinator(), &Terms { name, ..Terms::free(2) }).await;
+    let client = Client::at(&cluster().url(2));
+    for query in ["nocturnal%20wireless%20tickets", "cheap%20nocturnal%20wireless", "nocturnal%20wirless%20seats"] {
+        shop::eventually(&format!("{query} to find it first"), TIMEOUT, async || {
+            let page = client.get(&format!("/event/search/{query}")).await.expect(200);
+            (page["data"][0]["id"] == event.as_str()).then_some(())
+        })
+        .await;
+    }
+}
+
+#[tokio::test]
+async fn days_are_in_the_time_zone_of_the_event() {
+    let staff = coordinator();
+    let venue = json!({"name": "Bowl", "city": "Los Angeles", "country": "US", "time_zone": "America/Los_Angeles"});
+    let venue = shop::id(&staff.post("/venue", &venue).await.expect(201));
+    assert!(staff.post(&format!("/venue/{venue}/plan"), &boxoffice_bench::seating_plan::plan(2)).await.status < 300);
+    // 1 May, 20:00 in Los Angeles, which is 2 May in UTC and Berlin.
+    let more = json!({"name": "Pacific Dusk", "starts_at": "2031-05-02T03:00:00Z"});
+    let body = shop::event_body(&venue, &Terms { more, ..Terms::free(2) });
+    let event = shop::id(&shop::post_until_done(&staff, "/event", &boxoffice_tests::http::new_key(), &body).await.expect(201));
+    let client = Client::at(&cluster().url(3));
+    let holds = async |path: &str| {
+        let page = client.get(path).await.expect(200);
+        page["data"].as_array().expect("a list").iter().any(|one| one["id"] == event.as_str())
+    };
+    for path in ["/event?city=Los%20Angeles", "/event/search/pacific%20dusk?limit=50"] {
+        shop::eventually("the event", TIMEOUT, async || holds(path).await.then_some(())).await;
+        assert!(holds(&format!("{path}&from=2031-05-01&to=2031-05-02")).await, "{path}");
+        assert!(!holds(&format!("{path}&from=2031-05-02&to=2031-05-03")).await, "{path}");
+    }
+    assert!(holds("/event/search/pacific%202031-05-01").await && !holds("/event/search/pacific%202031-05-02").await);
+    assert!(holds("/event/search/pacific%201.5.2031").await);
+    assert!(holds("/event/search/2031-05-01?city=Los%20Angeles").await);
+}
+
+#[tokio::test]
+async fn searches_distinguish_events_on_sale() {
+    let staff = coordinator();
+    let put = async |name: &str, more: serde_json::Value| {
+        shop::put_on_sale(&staff, &Terms { name: format!("Obsidian {name}"), more, ..Terms::free(2) }).await
+    };
+    let now = put("Now", json!({})).await;
+    let later = put("Later", json!({"on_sale_at": "2031-01-01T00:00:00Z"})).await;
+    let begun = put("Begun", json!({})).await;
+    let client = Client::at(&cluster().url(1));
+    let found = async |query: &str| {
+        let page = client.get(&format!("/event/search/obsidian?limit=50{query}")).await.expect(200);
+        page["data"].as_array().expect("a list").iter().map(shop::id).collect::<Vec<_>>()
+    };
+    shop::eventually("all three", TIMEOUT, async || (found("").await.len() == 3).then_some(())).await;
+    let _ = staff.post(&format!("/event/{begun}/postpone"), &json!({"starts_at": crate::tickets::scan::at_second(2)})).await.expect(200);
+    shop::eventually("the one that has begun to go", TIMEOUT, async || (!found("").await.contains(&begun)).then_some(())).await;
+    assert_eq!(found("&on_sale=true").await, [now]);
+    assert!(found("").await.contains(&later));
+    let suggested = client.get("/event/suggest?q=obsidian").await.expect(200).to_string();
+    assert!(suggested.contains("Obsidian Now") && !suggested.contains("Begun"), "{suggested}");
+}
+
+#[tokio::test]
+async fn a_search_takes_less_than_half_a_second() {
+    let client = Client::at(&cluster().url(1));
+    let _ = client.get("/event/search/warm").await.expect(200);
+    for query in ["evening", "test%20hall", "a%20b%20c%20d%20e", "%22%27%28%29%5B%5D%7B%7D%2B-%21%3A%5E~%2A%3F", "AND%20OR%20NOT"] {
+        shop::assert_quick(query, Duration::from_millis(500), async || {
+            let reply = client.get(&format!("/event/search/{query}")).await;
+            assert_eq!(reply.status, 200, "{query}: {}", reply.text);
+        })
+        .await;
+    }
+}

@@ -1,0 +1,14 @@
+//! Failovers, members, shards, upgrades, TLS and monitoring.
+
+mod failover;
+mod forwarding;
+mod logging;
+mod members;
+mod metrics;
+mod restart;
+mod rolling;
+mod shards;
+mod tls;
+mod traces;
+mod upgrade;
+mod wrong_clock;

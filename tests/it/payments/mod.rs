@@ -1,0 +1,4 @@
+//! Payments and refunds, with the sandbox provider.
+
+mod provider;
+mod reconcile;

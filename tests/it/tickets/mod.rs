@@ -1,0 +1,4 @@
+//! Tickets, transfers and scans.
+
+mod my_tickets;
+pub mod scan;

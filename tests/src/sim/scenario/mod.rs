@@ -1,0 +1,11 @@
+//! Situations that random faults rarely produce, so that a run stages them.
+
+pub mod cuts;
+mod data_loss;
+pub mod growth;
+pub mod guest;
+pub mod late_copy;
+pub mod past;
+pub mod races;
+mod revert;
+pub mod skew;
