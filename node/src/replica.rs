@@ -1,19 +1,52 @@
 //! Connects ledgers and Raft: a ledger as a replicated state machine that the whole node can read.
 
+use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use boxoffice_cluster_config::groups::{CATALOG, GroupCounts, GroupKind, Shard};
 use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_ledger::accounts::AccountLedger;
+use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::codec::CodecError;
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::change::Change;
+use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::time::{Now, Steady, Timestamp};
-use boxoffice_raft::state_machine::{Frozen, Halt, Position, Stamp, StateMachine};
+use boxoffice_raft::state_machine::{Frozen, Halt, Machines, Position, Stamp, StateMachine};
 use bytes::Bytes;
 use parking_lot::{RwLock, RwLockReadGuard};
 
 use crate::feed::Feed;
+
+/// This node's replicas of the ledgers of its shard.
+pub struct Replicas {
+    counts: GroupCounts,
+    pub shard: Shard,
+    pub catalog: Replica<CatalogLedger>,
+    pub events: BTreeMap<GroupId, Replica<SeatLedger>>,
+    pub users: BTreeMap<GroupId, Replica<AccountLedger>>,
+}
+
+impl Replicas {
+    pub fn new(counts: GroupCounts, shard: Shard) -> Self {
+        let events = counts.event_groups().filter(|group| shard.holds(*group)).map(|group| (group, Replica::new(group))).collect();
+        let users = counts.user_groups().filter(|group| shard.holds(*group)).map(|group| (group, Replica::new(group))).collect();
+        Self { counts, shard, catalog: Replica::new(CATALOG), events, users }
+    }
+
+    /// Creates the state machine of each group, which applies its log to the replica.
+    pub fn machines(&self, feed: &Arc<Feed>) -> Machines {
+        let (counts, catalog, events, users) = (self.counts, self.catalog.clone(), self.events.clone(), self.users.clone());
+        let feed = Arc::clone(feed);
+        Arc::new(move |group| match counts.kind(group) {
+            Some(GroupKind::Events) => events[&group].machine(Arc::clone(&feed)),
+            Some(GroupKind::Users) => users[&group].machine(Arc::clone(&feed)),
+            Some(GroupKind::Catalog) | None => catalog.machine(Arc::clone(&feed)),
+        })
+    }
+}
 
 /// This node's replica of one group's ledger. Cheap to clone. Readers only see complete entries.
 pub struct Replica<M> {
@@ -197,7 +230,6 @@ impl<M: Machine> Frozen for FrozenLedger<M> {
 #[cfg(test)]
 mod tests {
     use boxoffice_api::live::Hub;
-    use boxoffice_ledger::catalog::CatalogLedger;
 
     use super::*;
     use crate::changes::journal::Journal;

@@ -1,24 +1,18 @@
 //! Wires a node together, from its configuration to its shutdown. Read it from top to bottom.
 
-use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 
 use anyhow::{Context as _, ensure};
 use boxoffice_api::backend::Backend;
-use boxoffice_api::cache::Cache;
 use boxoffice_api::live::Hub;
 use boxoffice_api::server::WAITING_MAX;
 use boxoffice_api::server::api::Api;
 use boxoffice_cluster_config::file::Config;
-use boxoffice_cluster_config::groups::{CATALOG, GroupCounts, GroupKind, Shard};
+use boxoffice_cluster_config::groups::Shard;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_cluster_config::vital;
-use boxoffice_ledger::accounts::AccountLedger;
-use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::members::Founder;
-use boxoffice_ledger::seats::SeatLedger;
-use boxoffice_ledger::time::Millis;
 use boxoffice_raft::disk::RealDisk;
 use boxoffice_raft::env::Env;
 use boxoffice_raft::node::RaftNode;
@@ -31,30 +25,26 @@ use boxoffice_raft::state_machine::Machines;
 use boxoffice_raft::storage::data_dir::check_format;
 use futures::future::BoxFuture;
 use tokio::net::TcpSocket;
-use tokio::sync::Semaphore;
 
 use crate::accounts::credentials::Credentials;
 use crate::accounts::passwords::Passwords;
 use crate::archive::Archive;
 use crate::archive::files::Files;
 use crate::archive::order_cache::OrderCache;
-use crate::booking::overload::HoldLimiter;
-use crate::catalog::event_lists::Popular;
-use crate::catalog::search_index::SearchIndex;
 use crate::changes::journal::Journal;
-use crate::changes::webhooks::{Secrets, WebhookSender};
-use crate::cluster::certificates::Certificates;
+use crate::changes::webhooks::WebhookSender;
+use crate::cluster::certificates::{self, Certificates};
 use crate::cluster::shared_settings;
 use crate::feed::Feed;
-use crate::mail::{self, MailStats};
+use crate::mail;
 use crate::media::Library;
 use crate::process::secret;
 use crate::queue::beacon::Beacon;
 use crate::queue::join_list::{JoinLists, SharedFiles};
-use crate::replica::Replica;
-use crate::service::accounts::identity::AddressLocks;
+use crate::replica::Replicas;
+use crate::service::mail::links::LinkRequest;
 use crate::service::workers;
-use crate::service::{Archiving, BackupJobs, CARDS_MAX, Joins, LinkRequest, SOLD_OUT_HOLDS_MAX, Service, Sharding};
+use crate::service::{self, Service, Sharding};
 use crate::tickets::keys::Keyring;
 use crate::{api_config, payments};
 
@@ -90,6 +80,7 @@ async fn start(config: Config, stop: BoxFuture<'static, ()>) -> anyhow::Result<(
     let machines = replicas.machines(&feed);
     let (machines, provider) = crate::testing::planted::plant(&replicas, machines, provider);
     let raft = start_raft(raft_options(&config, shard, &certificates)?, machines).await?;
+    tokio::spawn(vital::task(certificates::watch(Arc::clone(&certificates))));
     let outside = Dependencies {
         provider,
         pacer,
@@ -146,34 +137,6 @@ pub(crate) struct Dependencies {
     pub order_cache: OrderCache,
 }
 
-/// This node's replicas of the ledgers of its shard.
-pub(crate) struct Replicas {
-    counts: GroupCounts,
-    shard: Shard,
-    catalog: Replica<CatalogLedger>,
-    pub events: BTreeMap<GroupId, Replica<SeatLedger>>,
-    pub users: BTreeMap<GroupId, Replica<AccountLedger>>,
-}
-
-impl Replicas {
-    pub fn new(counts: GroupCounts, shard: Shard) -> Self {
-        let events = counts.event_groups().filter(|group| shard.holds(*group)).map(|group| (group, Replica::new(group))).collect();
-        let users = counts.user_groups().filter(|group| shard.holds(*group)).map(|group| (group, Replica::new(group))).collect();
-        Self { counts, shard, catalog: Replica::new(CATALOG), events, users }
-    }
-
-    /// Creates the state machine of each group, which applies its log to the replica.
-    pub fn machines(&self, feed: &Arc<Feed>) -> Machines {
-        let (counts, catalog, events, users) = (self.counts, self.catalog.clone(), self.events.clone(), self.users.clone());
-        let feed = Arc::clone(feed);
-        Arc::new(move |group| match counts.kind(group) {
-            Some(GroupKind::Events) => events[&group].machine(Arc::clone(&feed)),
-            Some(GroupKind::Users) => users[&group].machine(Arc::clone(&feed)),
-            Some(GroupKind::Catalog) | None => catalog.machine(Arc::clone(&feed)),
-        })
-    }
-}
-
 /// Creates the service on a running node. Also returns the queue of requested links, for the worker that mails them.
 ///
 /// # Errors
@@ -188,58 +151,33 @@ pub(crate) fn assemble(
 ) -> anyhow::Result<(Arc<Service>, tokio::sync::mpsc::Receiver<LinkRequest>)> {
     let media = Library::open(&config.media, &config.data_dir, raft.blob_peers(), crate::process::scheduling::cores())?;
     let archive = Arc::new(Archive::new(outside.archive_files, outside.order_cache, raft.blob_peers()));
-    let shared_files = Arc::new(SharedFiles { images: Arc::clone(&media), lists: Arc::clone(feed.lists()), archive: Arc::clone(&archive) });
+    let shared_files = SharedFiles { images: Arc::clone(&media), lists: Arc::clone(feed.lists()), archive: Arc::clone(&archive) };
     raft.announce_settings(shared_settings::fingerprints(config, secret));
-    let (links_asked, asked) = tokio::sync::mpsc::channel(crate::service::mail::links_worker::WAITING_MAX);
+    let (links_asked, asked) = tokio::sync::mpsc::channel(service::mail::links_worker::WAITING_MAX);
     let event_groups: Vec<GroupId> = replicas.events.keys().copied().collect();
-    let service = Service {
+    let service = Arc::new(Service {
         node: config.node,
-        cluster: config.cluster.clone(),
         counts: config.groups,
         shard: replicas.shard,
         sharding: Sharding::default(),
-        single_organiser: config.single_organiser,
-        groups: config.groups.all().filter_map(|group| raft.group(group).map(|handle| (group, handle))).collect(),
-        catalog: replicas.catalog,
-        events: replicas.events,
-        users: replicas.users,
-        feed,
-        popular: Popular::default(),
-        search: SearchIndex::new(outside.index),
-        names: parking_lot::Mutex::default(),
-        media,
-        shared_files,
-        archive,
-        archiving: Archiving::new(config.archive.after_days),
-        joins: event_groups.iter().map(|&group| (group, Joins::default())).collect(),
-        beacon: Beacon::new(&config.beacon)?,
-        provider: outside.provider,
-        pacer: outside.pacer,
-        payment_events: payments::health::EventStats::default(),
-        hold_limiters: event_groups.iter().map(|&group| (group, HoldLimiter::default())).collect(),
-        sale_scans: Arc::new(Semaphore::new(crate::service::SCANS_MAX)),
-        sold_out_holds: event_groups.iter().map(|&group| (group, Semaphore::new(SOLD_OUT_HOLDS_MAX))).collect(),
-        bank_time_ms: config.payment.bank_time_ms(),
-        keyring: outside.keyring,
-        passwords: outside.passwords,
-        credentials: Credentials::new(secret),
-        guests_kept_for: Millis::from_mins(u64::from(config.accounts.erase_guests_after_days) * 24 * 60),
-        mailer: mail::open(config)?,
-        mail_stats: MailStats::default(),
-        emails_per_minute: config.mail.emails_per_minute,
-        turns: AddressLocks::default(),
-        cards: Cache::new(CARDS_MAX),
-        links: config.public_url_base(),
-        links_asked,
-        secrets: Secrets::new(secret),
-        webhook_sender: outside.webhook_sender,
-        backups: BackupJobs::new(config.backup.clone(), config.data_dir.clone(), secret),
-        certificates: outside.certificates,
-        founders: founders(config),
-        settling: parking_lot::Mutex::default(),
         raft: Arc::clone(raft),
-    };
-    let service = Arc::new(service);
+        groups: config.groups.all().filter_map(|group| raft.group(group).map(|handle| (group, handle))).collect(),
+        replicas,
+        feed,
+        credentials: Credentials::new(secret),
+        booking: service::booking::State::new(&event_groups),
+        payments: service::payments::State::new(outside.provider, outside.pacer, config.payment.bank_time_ms()),
+        tickets: service::tickets::State::new(outside.keyring),
+        queue: service::queue::State::new(&event_groups, Beacon::new(&config.beacon)?),
+        catalog: service::catalog::State::new(outside.index),
+        accounts: service::accounts::State::new(config, outside.passwords),
+        mail: service::mail::State::new(config, mail::open(config)?, links_asked),
+        media: service::media::State::new(media),
+        changes: service::changes::State::new(secret, outside.webhook_sender),
+        archive: service::archive::State::new(archive, config.archive.after_days),
+        backup: service::backup::State::new(config.backup.clone(), config.data_dir.clone(), secret),
+        cluster: service::cluster::State::new(config.cluster.clone(), founders(config), outside.certificates, shared_files),
+    });
     raft.serve_blobs(Arc::downgrade(&service) as Weak<dyn Blobs>);
     raft.calls().serve(Arc::downgrade(&service) as Weak<dyn Holder>);
     Ok((service, asked))

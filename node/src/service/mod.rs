@@ -1,19 +1,19 @@
-//! Implements the API: it chooses the group, the consistency and the steps of each call. One file per capability; this one has what they
-//! share.
+//! Implements the API: it chooses the group, the consistency and the steps of each call. Each area has a folder with its requests, its
+//! workers and its private `State`. This file has what they share.
 
 pub mod accounts;
-mod archive;
-mod backup;
-mod booking;
-mod catalog;
-mod changes;
-mod cluster;
+pub mod archive;
+pub mod backup;
+pub mod booking;
+pub mod catalog;
+pub mod changes;
+pub mod cluster;
 pub mod mail;
-mod media;
-mod payments;
-mod queue;
+pub mod media;
+pub mod payments;
+pub mod queue;
 mod shards;
-mod tickets;
+pub mod tickets;
 pub mod workers;
 
 use std::collections::BTreeMap;
@@ -21,53 +21,22 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{Backend, BackendResult, Caller, Context, Failure, Freshness, Read, Revision, Written};
-use boxoffice_api::cache::Cache;
 use boxoffice_cluster_config::groups::{CATALOG, GroupCounts, Shard};
-use boxoffice_cluster_config::ids::{ClusterName, GroupId, NodeId};
+use boxoffice_cluster_config::ids::{GroupId, NodeId};
 use boxoffice_cluster_config::request_tag::RequestTag;
 use boxoffice_ledger::accounts::AccountLedger;
-use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::Audited;
 use boxoffice_ledger::ids::{EventId, Slot, UserId};
 use boxoffice_ledger::machine::Machine;
-use boxoffice_ledger::model::members::Founder;
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::seats::SeatLedger;
-use boxoffice_ledger::time::{Millis, Steady, Timestamp};
+use boxoffice_ledger::time::{Steady, Timestamp};
 use boxoffice_raft::error::{ProposeError, ReadError};
 use boxoffice_raft::group::Group;
 
 use crate::accounts::credentials::Credentials;
-use crate::accounts::passwords::Passwords;
-use crate::archive::Archive;
-use crate::booking::overload::HoldLimiter;
-use crate::catalog::event_lists::Popular;
-use crate::catalog::search_index::SearchIndex;
-use crate::changes::webhooks::{Secrets, WebhookSender};
-use crate::cluster::certificates::Certificates;
 use crate::feed::Feed;
-use crate::mail::{MailStats, Mailer};
-use crate::media::Library;
-use crate::payments::PaymentProvider;
-use crate::payments::health::EventStats;
-use crate::payments::pacer::Pacer;
-use crate::queue::beacon::Beacon;
-use crate::queue::join_list::SharedFiles;
-use crate::replica::Replica;
-use crate::tickets::keys::Keyring;
-pub use accounts::erasure::closes_at;
-pub use archive::archiving::Archiving;
-pub use backup::jobs::BackupJobs;
-pub use booking::hold::SOLD_OUT_HOLDS_MAX;
-pub use catalog::import::{Names, is_imported};
-pub use catalog::venues::chunks;
-pub use changes::webhooks::scope_of;
-pub use mail::links::LinkRequest;
-pub use payments::payable::CARDS_MAX;
-pub use payments::provider_reports::{EDGE_OWNS_MS, Later};
-pub use payments::reconcile::{StepOutcome, clip};
-pub use payments::records::SCANS_MAX;
-pub use queue::requests::{Join, Joins};
+use crate::replica::{Replica, Replicas};
 pub use shards::{GroupMembers, Sharding, blocking_messages, linearizable, with_half_the_time};
 
 /// How long a read waits for a revision that this node has not applied yet.
@@ -76,86 +45,31 @@ const MIN_REVISION_WAIT: Duration = Duration::from_millis(500);
 /// Everything that a request may need.
 pub struct Service {
     pub node: NodeId,
-    pub cluster: ClusterName,
     /// How many groups of each kind there are.
     pub counts: GroupCounts,
-    /// Which of them this node has. The maps below have only those.
+    /// Which of them this node has. `groups` and `replicas` have only those.
     pub shard: Shard,
     pub sharding: Sharding,
-    /// Whether all coordinators manage all events, venues and performers; see `team.rs`.
-    pub single_organiser: bool,
-    /// The Raft groups.
+    pub raft: Arc<boxoffice_raft::node::RaftNode>,
     pub groups: BTreeMap<GroupId, Group>,
-    /// This node's replica of the catalog.
-    pub catalog: Replica<CatalogLedger>,
-    /// This node's replicas of the seat ledgers.
-    pub events: BTreeMap<GroupId, Replica<SeatLedger>>,
-    /// This node's replicas of the account ledgers.
-    pub users: BTreeMap<GroupId, Replica<AccountLedger>>,
+    pub replicas: Replicas,
     /// Notifications of applied changes.
     pub feed: Arc<Feed>,
-    /// Events in each order in which they are listed.
-    pub popular: Popular,
-    pub search: SearchIndex,
-    /// Names of venues and performers, for imports.
-    pub names: parking_lot::Mutex<Names>,
-    pub media: Arc<Library>,
-    /// The files that other nodes request.
-    pub shared_files: Arc<SharedFiles>,
-    /// The files of archived events.
-    pub archive: Arc<Archive>,
-    pub archiving: Archiving,
-    /// People who join queues, by event group.
-    pub joins: BTreeMap<GroupId, Joins>,
-    /// Limits on holds during an overload, by event group.
-    pub hold_limiters: BTreeMap<GroupId, HoldLimiter>,
-    /// Permits for holds that go to the log although nothing is left, by event group; see `booking.rs`.
-    pub sold_out_holds: BTreeMap<GroupId, tokio::sync::Semaphore>,
-    /// Permits for scans of whole sales by staff; see `records.rs`.
-    pub sale_scans: Arc<tokio::sync::Semaphore>,
-    /// Fetches public random values for the draws of queues.
-    pub beacon: Beacon,
-    /// The payment provider.
-    pub provider: Arc<dyn PaymentProvider>,
-    /// Paces the requests to the payment provider.
-    pub pacer: Arc<Pacer>,
-    pub payment_events: EventStats,
-    /// Cards of payment methods, as hashes; see `payable.rs`.
-    pub cards: Cache<u64, Option<u64>>,
-    /// How long buyers may take at their bank, in milliseconds.
-    pub bank_time_ms: u64,
-    /// Signs and verifies tickets.
-    pub keyring: Keyring,
-    /// Hashes passwords on a limited number of threads.
-    pub passwords: Arc<Passwords>,
-    /// Serialises the password attempts of unknown devices, per account.
-    pub turns: accounts::identity::AddressLocks,
-    /// Refresh tokens, API keys and links.
+    /// Tokens and keyed hashes from the cluster's secret.
     pub credentials: Credentials,
-    /// How long guests are kept after their last event.
-    pub guests_kept_for: Millis,
-    /// Sends e-mails.
-    pub mailer: Arc<dyn Mailer>,
-    pub mail_stats: MailStats,
-    /// E-mails about changes that a group may send per minute.
-    pub emails_per_minute: u32,
-    /// Base URL of links in e-mails, without a slash at its end.
-    pub links: String,
-    /// Links that people asked for. A worker mails them.
-    pub links_asked: tokio::sync::mpsc::Sender<LinkRequest>,
-    /// Secrets for signing webhooks.
-    pub secrets: Secrets,
-    /// Calls webhooks.
-    pub webhook_sender: Arc<WebhookSender>,
-    /// This node's backups, and whether it may sell after a restore.
-    pub backups: BackupJobs,
-    pub certificates: Arc<Certificates>,
-    /// The founders of the cluster; empty on a node that joined later.
-    pub founders: Vec<Founder>,
-    /// What the current membership change waits for, on the leader of the catalog.
-    pub settling: parking_lot::Mutex<Option<String>>,
-    /// The Raft node, for its status.
-    pub raft: Arc<boxoffice_raft::node::RaftNode>,
+
+    pub booking: booking::State,
+    pub payments: payments::State,
+    pub tickets: tickets::State,
+    pub queue: queue::State,
+    pub catalog: catalog::State,
+    pub accounts: accounts::State,
+    pub mail: mail::State,
+    pub media: media::State,
+    pub changes: changes::State,
+    pub archive: archive::State,
+    pub backup: backup::State,
+    pub cluster: cluster::State,
 }
 
 /// Wraps a privileged command with its caller, for the audit trail.
@@ -220,13 +134,13 @@ impl Service {
     /// The same by its group.
     #[track_caller]
     pub fn seat_ledger(&self, group: GroupId) -> BackendResult<&Replica<SeatLedger>> {
-        self.own(&self.events, group)
+        self.own(&self.replicas.events, group)
     }
 
     /// The same for the account ledger of a group of users.
     #[track_caller]
-    pub fn accounts(&self, group: GroupId) -> BackendResult<&Replica<AccountLedger>> {
-        self.own(&self.users, group)
+    pub fn account_ledger(&self, group: GroupId) -> BackendResult<&Replica<AccountLedger>> {
+        self.own(&self.replicas.users, group)
     }
 
     #[track_caller]

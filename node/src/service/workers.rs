@@ -1,8 +1,6 @@
 //! Background loops. Those of a group run on its leader only. Every step may run twice, such as during a change of leader: receivers
 //! identify commands by a natural key, so a repeat changes nothing.
 
-pub use super::catalog::search_worker::local_day;
-
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -15,9 +13,9 @@ use boxoffice_ledger::command::Mail;
 use boxoffice_ledger::machine::Machine;
 use tokio::task::{JoinError, JoinSet};
 
-use super::{Applied, LinkRequest, Service};
+use super::{Applied, Service};
 use super::{accounts, archive, backup, booking, catalog, changes, cluster, mail, media, payments, queue, tickets};
-use crate::cluster::certificates;
+use crate::service::mail::links::LinkRequest;
 
 /// The pause after a failure, and the polling interval without a notification.
 pub(super) const PAUSE: Duration = Duration::from_millis(500);
@@ -30,12 +28,11 @@ pub fn start(service: &Arc<Service>, links: tokio::sync::mpsc::Receiver<LinkRequ
     workers.spawn(backup::jobs_worker::run(Arc::clone(service)));
     workers.spawn(queue::draw_worker::run(Arc::clone(service)));
     workers.spawn(accounts::admin_worker::run(Arc::clone(service)));
-    workers.spawn(certificates::watch(Arc::clone(&service.certificates)));
     workers.spawn(mail::links_worker::run(Arc::clone(service), links));
     for group in service.followable_groups().filter(|group| service.has_group(*group)) {
         workers.spawn(changes::webhooks_worker::run(Arc::clone(service), group));
     }
-    for &group in service.users.keys() {
+    for &group in service.replicas.users.keys() {
         workers.spawn(accounts::address_changes_worker::run(Arc::clone(service), group));
         workers.spawn(accounts::erasure_worker::resume(Arc::clone(service), group));
         workers.spawn(accounts::erasure_worker::erase_guests(Arc::clone(service), group));
@@ -56,13 +53,13 @@ pub fn of_ledgers(service: &Arc<Service>) -> JoinSet<()> {
     workers.spawn(catalog::views_worker::run(Arc::clone(service)));
     workers.spawn(queue::join_lists_worker::run(Arc::clone(service)));
     workers.spawn(archive::files_worker::run(Arc::clone(service)));
-    for &group in service.users.keys() {
+    for &group in service.replicas.users.keys() {
         workers.spawn(mail::guests_worker::run(Arc::clone(service), group));
         for mail in [Mail::Transactional, Mail::Bulk] {
             workers.spawn(mail::notices_worker::run(Arc::clone(service), group, mail));
         }
     }
-    for &group in service.events.keys() {
+    for &group in service.replicas.events.keys() {
         workers.spawn(tickets::outbox_worker::run(Arc::clone(service), group));
         workers.spawn(payments::reconcile_worker::run(Arc::clone(service), group));
         workers.spawn(catalog::summaries_worker::run(Arc::clone(service), group));

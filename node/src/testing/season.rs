@@ -20,7 +20,7 @@ use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::time::{Millis, Timestamp};
 
 use crate::archive::files::pack;
-use crate::service::chunks;
+use crate::service::catalog::venues::chunks;
 
 const PLAN: PlanHash = PlanHash([1; 32]);
 const PRICE: u64 = 4_500;

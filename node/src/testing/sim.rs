@@ -31,10 +31,10 @@ use crate::feed::Feed;
 use crate::payments::PaymentProvider;
 use crate::payments::pacer::Pacer;
 use crate::queue::join_list::JoinLists;
-use crate::replica::Replica;
+use crate::replica::{Replica, Replicas};
 use crate::service::Service;
 use crate::service::workers;
-use crate::start::{Dependencies, Replicas, assemble};
+use crate::start::{Dependencies, assemble};
 use crate::tickets::keys::Keyring;
 
 /// The cluster's secret. A simulation has no outside that could misuse it.
@@ -114,25 +114,25 @@ impl Node {
 
     /// Reads the seat ledger of a group.
     pub fn seats<T>(&self, group: GroupId, look: impl FnOnce(&SeatLedger) -> T) -> Option<T> {
-        self.service.events.get(&group).map(|replica| look(&replica.read()))
+        self.service.replicas.events.get(&group).map(|replica| look(&replica.read()))
     }
 
     /// Reads the account ledger of a group.
     pub fn accounts<T>(&self, group: GroupId, look: impl FnOnce(&AccountLedger) -> T) -> Option<T> {
-        self.service.users.get(&group).map(|replica| look(&replica.read()))
+        self.service.replicas.users.get(&group).map(|replica| look(&replica.read()))
     }
 
     /// Reads the catalog.
     pub fn catalog<T>(&self, look: impl FnOnce(&CatalogLedger) -> T) -> T {
-        look(&self.service.catalog.read())
+        look(&self.service.replicas.catalog.read())
     }
 
     /// The first broken invariant of each ledger, as text.
     pub fn broken_invariants(&self) -> Vec<String> {
         let service = &self.service;
-        let seats = service.events.iter().filter_map(|(group, replica)| broken(*group, replica));
-        let users = service.users.iter().filter_map(|(group, replica)| broken(*group, replica));
-        seats.chain(users).chain(broken(GroupId(0), &service.catalog)).collect()
+        let seats = service.replicas.events.iter().filter_map(|(group, replica)| broken(*group, replica));
+        let users = service.replicas.users.iter().filter_map(|(group, replica)| broken(*group, replica));
+        seats.chain(users).chain(broken(GroupId(0), &service.replicas.catalog)).collect()
     }
 
     /// How often a call or a worker has expected a group that this node does not have.
@@ -142,7 +142,7 @@ impl Node {
 
     /// Makes this node shed the holds of an event group for an hour. Its limiter sees a backlog that never ends.
     pub fn overload(&self, group: GroupId) {
-        let Some(limiter) = self.service.hold_limiters.get(&group) else { return };
+        let Some(limiter) = self.service.booking.hold_limiter(group) else { return };
         let admit = || limiter.admit(Arrival::now());
         // One fast hold shows that the group itself is not slow.
         let _ = admit().and_then(|permit| permit.record_commit(Instant::now()));

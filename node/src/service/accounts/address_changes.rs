@@ -16,7 +16,8 @@ use crate::accounts::credentials::{Kind, Named};
 use crate::mail::templates;
 use crate::new_id;
 use crate::service::catalog::events::invalid;
-use crate::service::{Applied, LinkRequest, Service, refused};
+use crate::service::mail::links::LinkRequest;
+use crate::service::{Applied, Service, refused};
 
 /// Maximum number of steps in one call, with some to spare. The worker completes a change that needs more.
 const STEPS_MAX: usize = 4;
@@ -30,7 +31,7 @@ impl Service {
         let account = self.own_account(cx, caller, password).await?;
         let user = account.id;
         if *account.email == *email {
-            let link = format!("{}/#/email/{}", self.links, self.address_token(&email));
+            let link = format!("{}/#/email/{}", self.mail.base_url(), self.address_token(&email));
             return self.mail_soon(LinkRequest::Written(templates::own_email(email, &link)));
         }
         let token = self.credentials.draw(Kind::Email, Named { user, object: 0 });
@@ -39,7 +40,7 @@ impl Service {
         if let AccountOutcome::Rejected(rejection) = applied.outcome {
             return refused(rejection, applied.revision, applied.replayed);
         }
-        self.mail_soon(LinkRequest::Written(templates::confirm_email(email, &format!("{}/#/email/{token}", self.links))))
+        self.mail_soon(LinkRequest::Written(templates::confirm_email(email, &format!("{}/#/email/{token}", self.mail.base_url()))))
     }
 
     /// The token of a link that is mailed to an address. It proves access to that mailbox.
@@ -75,7 +76,7 @@ impl Service {
 
     /// The link that undoes a change, given its number in the ledger.
     pub fn undo_link(&self, user: UserId, link: u64) -> String {
-        format!("{}/#/undo/{}", self.links, self.credentials.stable(Kind::Undo, Named { user, object: link.into() }))
+        format!("{}/#/undo/{}", self.mail.base_url(), self.credentials.stable(Kind::Undo, Named { user, object: link.into() }))
     }
 
     /// Goes back to the address that got the link with this token, sets a new password, and ends all other access.
@@ -91,7 +92,7 @@ impl Service {
         let account = self.account_now(cx, user).await?.ok_or(Failure::LinkOver)?;
         // A retry finds the new password in place, and the link used.
         let is_unused = account.undoable_changes(self.clock()).any(|former| former.link == link);
-        if is_unused && self.passwords.verify(new.clone(), Some(account.password_hash.clone())).await? {
+        if is_unused && self.accounts.passwords.verify(new.clone(), Some(account.password_hash.clone())).await? {
             return Err(invalid("/password", "unchanged", "this password was used to change the address: choose a new one"));
         }
         let command = EmailCommand::Undo { request, link, hash: self.hash_new_password(&account, new).await? };
@@ -99,7 +100,7 @@ impl Service {
     }
 
     /// Completes a confirmed change of e-mail, from whichever step it has reached. Returns the account as it is afterwards.
-    pub async fn resume_email_change(&self, cx: Context, user: UserId) -> BackendResult<backend::Account> {
+    pub(super) async fn resume_email_change(&self, cx: Context, user: UserId) -> BackendResult<backend::Account> {
         for _ in 0..STEPS_MAX {
             let account = self.account_now(cx, user).await?.ok_or(Failure::NotFound("user"))?;
             let change = account.email_changes;

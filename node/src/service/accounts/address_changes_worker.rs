@@ -11,7 +11,7 @@ use crate::service::Service;
 use crate::service::workers::{PAUSE, context, leads};
 
 pub async fn run(service: Arc<Service>, group: GroupId) {
-    let Some(replica) = service.users.get(&group).cloned() else { return };
+    let Some(replica) = service.replicas.users.get(&group).cloned() else { return };
     // A change that was just confirmed is handled by its request. Take over only those that are still open after a pause.
     let mut seen: BTreeMap<UserId, Instant> = BTreeMap::new();
     loop {

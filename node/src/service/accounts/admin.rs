@@ -27,12 +27,12 @@ impl Service {
     }
 
     /// Whether any account has ever been admin.
-    pub async fn claimed(&self, cx: Context) -> BackendResult<bool> {
+    pub(super) async fn claimed(&self, cx: Context) -> BackendResult<bool> {
         Ok(self.first_admin(cx).await?.1)
     }
 
     /// Ends the first admin's link, because an account becomes admin. `None` if another request has ended it before.
-    pub async fn end_claim(&self, write: WriteContext) -> BackendResult<Option<Applied<AccountOutcome>>> {
+    pub(super) async fn end_claim(&self, write: WriteContext) -> BackendResult<Option<Applied<AccountOutcome>>> {
         let WriteContext { cx, caller, request } = write;
         let command = AccountCommand::Cluster(ClusterCommand::EndClaim { request });
         let applied = self.write::<AccountLedger>(cx, self.home_group(), &AccountCommand::Audited(audited(cx, caller, command))).await?;

@@ -22,15 +22,15 @@ impl Service {
         self.counts.kind(group).ok_or(Failure::NotFound("group"))?;
         let (revision, age_ms) = self.fresh(cx, group).await?;
         let cut = |trail: &Audit| self.cut(group, trail, after, limit);
-        let value = if let Some(users) = self.users.get(&group) {
+        let value = if let Some(users) = self.replicas.users.get(&group) {
             let ledger = users.read();
             cut(if trail == Trail::Denied { ledger.denied() } else { ledger.audit() })
         } else if trail == Trail::Denied {
             cut(&Audit::default())
-        } else if let Some(seats) = self.events.get(&group) {
+        } else if let Some(seats) = self.replicas.events.get(&group) {
             cut(seats.read().audit())
         } else {
-            cut(self.catalog.read().audit())
+            cut(self.replicas.catalog.read().audit())
         };
         Ok(Read { value, revision, age_ms })
     }

@@ -78,7 +78,7 @@ impl Service {
 
     /// The account, if the password is right, for a caller who may be guessing. After a few wrong passwords for the same `name`, callers
     /// must wait. The group counts them. A name has the form of an address.
-    pub async fn check_password_throttled(
+    pub(super) async fn check_password_throttled(
         &self,
         cx: Context,
         group: GroupId,
@@ -86,7 +86,7 @@ impl Service {
         account: Option<Account>,
         password: String,
     ) -> BackendResult<Account> {
-        let _turn = self.turns.take(name).await;
+        let _turn = self.accounts.address_locks.take(name).await;
         if let Some(retry_at) = self.ask(linearizable(cx), group).password_wait(name.into()).await?.value {
             return Err(Failure::Guessed { retry_at });
         }

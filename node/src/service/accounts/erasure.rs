@@ -31,7 +31,7 @@ impl Service {
     ///
     /// # Errors
     /// `ErasureRefused` with the reason if it is still needed. After [`Failure::Unknown`], the worker erases or reopens it.
-    pub async fn erase(&self, cx: Context, account: &Account) -> BackendResult<Revision> {
+    pub(super) async fn erase(&self, cx: Context, account: &Account) -> BackendResult<Revision> {
         self.close_account(cx, account).await?;
         self.resume_erasure(cx, account.id).await.map_err(|failure| match failure {
             Failure::Rejected(..) => failure,
@@ -40,7 +40,7 @@ impl Service {
     }
 
     /// Completes the erasure of a closed account from whichever step it has reached, or reopens the account.
-    pub async fn resume_erasure(&self, cx: Context, user: UserId) -> BackendResult<Revision> {
+    pub(super) async fn resume_erasure(&self, cx: Context, user: UserId) -> BackendResult<Revision> {
         if let Some(account) = self.decide_erasure(cx, user).await? {
             for guest in self.guests_of(cx, &account).await? {
                 match self.erase_guest(cx, &guest).await {
@@ -111,16 +111,16 @@ impl Service {
             }
         }
         let activity = try_join_all(self.counts.event_groups().map(|group| self.ask(linearizable(cx), group).activity(user))).await?;
-        if activity.iter().any(|read| read.value.0) {
+        if activity.iter().any(|read| read.value.holds_seats) {
             return Ok(Some(Obstacle::Hold));
         }
-        let is_changing = activity.iter().any(|read| read.value.1);
+        let is_changing = activity.iter().any(|read| read.value.has_undelivered);
         let is_open = |order: &Order| order.owed() > 0 || order.refunds.iter().any(|refund| refund.state == RefundState::Requested);
         let is_organised = |event: &Event| event.owner == user && event.status == EventStatus::Published && closes_at(event) > self.clock();
         Ok(match () {
             () if self.has_coming_tickets(cx, user).await? => Some(Obstacle::Tickets),
             () if !self.orders_where(cx, user, is_open).await?.is_empty() => Some(Obstacle::Refund),
-            () if account.role != Role::Guest && self.catalog.read().events().any(is_organised) => Some(Obstacle::Events),
+            () if account.role != Role::Guest && self.replicas.catalog.read().events().any(is_organised) => Some(Obstacle::Events),
             () => is_changing.then_some(Obstacle::Changing),
         })
     }
@@ -129,7 +129,7 @@ impl Service {
     async fn has_coming_tickets(&self, cx: Context, user: UserId) -> BackendResult<bool> {
         let tickets = self.ask_user(linearizable(cx), user).tickets_of(user, usize::MAX).await?.value;
         let events: BTreeSet<EventId> = tickets.iter().filter(|ticket| !ticket.void && !ticket.moved).map(|ticket| ticket.event).collect();
-        let (catalog, now) = (self.catalog.read(), self.clock());
+        let (catalog, now) = (self.replicas.catalog.read(), self.clock());
         let mut events = events.into_iter().filter_map(|event| catalog.event(event));
         Ok(events.any(|event| event.status == EventStatus::Cancelled || closes_at(event) > now))
     }
@@ -197,7 +197,8 @@ impl Service {
                 self.write_after_reads::<SeatLedger>(cx, group, &command).await?;
             }
         }
-        let webhooks: Vec<_> = self.catalog.read().webhooks().all().filter(|hook| hook.owner == user).map(|hook| hook.id).collect();
+        let webhooks: Vec<_> =
+            self.replicas.catalog.read().webhooks().all().filter(|hook| hook.owner == user).map(|hook| hook.id).collect();
         for webhook in webhooks {
             let command = CatalogCommand::Webhook(WebhookCommand::Delete { request: new_request(), webhook });
             self.write_after_reads::<CatalogLedger>(cx, CATALOG, &command).await?;

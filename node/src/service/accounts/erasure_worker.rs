@@ -10,9 +10,10 @@ use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::{EventId, UserId};
 
+use super::erasure::closes_at;
 use crate::process::blocking::blocking;
+use crate::service::Service;
 use crate::service::workers::{PAUSE, context, leads};
-use crate::service::{Service, closes_at};
 
 /// How long an erasure is left to its request.
 const TAKE_OVER_AFTER: Duration = Duration::from_secs(2);
@@ -21,7 +22,7 @@ const TAKE_OVER_AFTER: Duration = Duration::from_secs(2);
 const SEARCH_PAUSE_MAX: Duration = Duration::from_secs(60 * 60);
 
 pub async fn resume(service: Arc<Service>, group: GroupId) {
-    let Some(replica) = service.users.get(&group).cloned() else { return };
+    let Some(replica) = service.replicas.users.get(&group).cloned() else { return };
     let mut seen: Vec<UserId> = Vec::new();
     loop {
         tokio::time::sleep(TAKE_OVER_AFTER).await;
@@ -39,7 +40,7 @@ pub async fn resume(service: Arc<Service>, group: GroupId) {
 }
 
 pub async fn erase_guests(service: Arc<Service>, group: GroupId) {
-    let search_pause = (Duration::from_millis(service.guests_kept_for.0) / 24).clamp(PAUSE, SEARCH_PAUSE_MAX);
+    let search_pause = (Duration::from_millis(service.accounts.guests_kept_for.0) / 24).clamp(PAUSE, SEARCH_PAUSE_MAX);
     loop {
         tokio::time::sleep(PAUSE).await;
         if !leads(&service, group) {
@@ -57,7 +58,7 @@ pub async fn erase_guests(service: Arc<Service>, group: GroupId) {
 
 async fn erase_due_guests(service: &Arc<Service>, group: GroupId) -> BackendResult<()> {
     service.barrier(context(), CATALOG).await?;
-    let (frozen, shared) = (AccountLedger::clone(&service.accounts(group)?.read()), Arc::clone(service));
+    let (frozen, shared) = (AccountLedger::clone(&service.account_ledger(group)?.read()), Arc::clone(service));
     let search = move || Ok(frozen.buying_guests().filter(|(_, events)| is_due(&shared, events)).map(|(user, _)| user).collect());
     let due: Vec<UserId> = blocking(search).await.map_err(|_| Failure::Unknown)?;
     let mut erased = 0_u64;
@@ -82,6 +83,6 @@ async fn erase_due_guests(service: &Arc<Service>, group: GroupId) -> BackendResu
 
 /// Whether all of a guest's events are over for long enough.
 fn is_due(service: &Service, events: &[EventId]) -> bool {
-    let (catalog, now) = (service.catalog.read(), service.clock());
-    events.iter().all(|&event| catalog.event(event).is_some_and(|event| closes_at(event).plus(service.guests_kept_for) <= now))
+    let (catalog, now) = (service.replicas.catalog.read(), service.clock());
+    events.iter().all(|&event| catalog.event(event).is_some_and(|event| closes_at(event).plus(service.accounts.guests_kept_for) <= now))
 }

@@ -11,7 +11,7 @@ use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 use boxoffice_ledger::time::{Millis, Now};
 use futures::future::try_join_all;
 
-use super::identity::done_by_link;
+use super::passwords::done_by_link;
 use super::users::account_view;
 use crate::accounts::credentials::{Kind, Named};
 use crate::mail::{Email, SendError, notices, templates};
@@ -116,7 +116,7 @@ impl Service {
         if account.email.is_empty() {
             return Ok(false);
         }
-        self.mailer.send(self.guest_email(cx, &account, templates::ORDERED, account.invited).await?).await?;
+        self.mail.send(self.guest_email(cx, &account, templates::ORDERED, account.invited).await?).await?;
         Ok(true)
     }
 
@@ -150,24 +150,24 @@ impl Service {
     pub async fn guest_link(&self, cx: Context, guest: &Account) -> BackendResult<String> {
         let token = self.credentials.stable(Kind::Guest, Named { user: guest.id, object: guest.version.into() });
         let hash = self.credentials.hash(&token);
-        let at = self.accounts(self.user_group(guest.id))?.read().at();
+        let at = self.account_ledger(self.user_group(guest.id))?.read().at();
         if !guest.is_guest_link(hash, at.plus(RENEW_BEFORE)) {
             self.guest_write(cx, guest.id, GuestCommand::Ask { token: hash }).await?;
         }
-        Ok(format!("{}/#/guest/{token}", self.links))
+        Ok(format!("{}/#/guest/{token}", self.mail.base_url()))
     }
 
     /// The text about all orders of a guest except the first `after`, for an e-mail, and their ids.
     fn orders_after(&self, guest: &Account, after: u32) -> BackendResult<(String, Vec<OrderId>)> {
         let group = self.user_group(guest.id);
         let orders: Vec<_> = {
-            let accounts = self.accounts(group)?.read();
+            let accounts = self.account_ledger(group)?.read();
             newest(accounts.orders_of(guest.id, None).collect(), after as usize).collect()
         };
         let mut text = String::new();
         for order in &orders {
             let Some(event) = self.event_view(order.event) else { continue };
-            text += &notices::ordered(&self.accounts(group)?.read(), &event, order);
+            text += &notices::ordered(&self.account_ledger(group)?.read(), &event, order);
             text.push('\n');
         }
         Ok((text, orders.iter().map(|order| order.id).collect()))

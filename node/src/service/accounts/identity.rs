@@ -1,7 +1,4 @@
-//! The trait `Identity`, which the API server calls. The work is in the modules below and in `accounts.rs`.
-
-pub use super::devices::AddressLocks;
-pub(super) use super::passwords::done_by_link;
+//! The trait `Identity`, which the API server calls. The work is in the other modules of this area.
 
 use async_trait::async_trait;
 use boxoffice_api::backend::Freshness;
@@ -11,7 +8,8 @@ use boxoffice_ledger::command::{Role, Scopes};
 use boxoffice_ledger::ids::{KeyId, Request, SessionId, UserId};
 use boxoffice_ledger::time::Millis;
 
-use crate::service::{LinkRequest, Service};
+use crate::service::Service;
+use crate::service::mail::links::LinkRequest;
 
 #[async_trait]
 impl Identity for Service {
@@ -118,7 +116,7 @@ impl Identity for Service {
     }
 
     fn signing_epochs(&self) -> Vec<KeyEpoch> {
-        self.catalog.read().signing_epochs(self.clock())
+        self.replicas.catalog.read().signing_epochs(self.clock())
     }
 
     async fn rotate_signing_key(&self, write: WriteContext, overlap: Millis) -> BackendResult<Written<u32>> {

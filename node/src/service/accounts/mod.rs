@@ -6,13 +6,42 @@ mod admin;
 pub mod admin_worker;
 mod audit;
 mod devices;
-pub mod erasure;
+mod erasure;
 pub mod erasure_worker;
 mod guests;
-pub mod identity;
+mod identity;
 mod keys;
 mod passwords;
 mod personal_data;
 mod sessions;
 mod staff;
 mod users;
+
+use std::sync::Arc;
+
+use boxoffice_cluster_config::file::Config;
+use boxoffice_ledger::time::Millis;
+
+use crate::accounts::passwords::Passwords;
+use devices::AddressLocks;
+
+pub struct State {
+    passwords: Arc<Passwords>,
+    /// Serialises the password attempts of unknown devices, per account.
+    address_locks: AddressLocks,
+    /// How long guests are kept after their last event.
+    guests_kept_for: Millis,
+    single_organiser: bool,
+}
+
+impl State {
+    pub fn new(config: &Config, passwords: Arc<Passwords>) -> Self {
+        let guests_kept_for = Millis::from_mins(u64::from(config.accounts.erase_guests_after_days) * 24 * 60);
+        Self { passwords, address_locks: AddressLocks::default(), guests_kept_for, single_organiser: config.single_organiser }
+    }
+
+    /// Whether all coordinators manage all events, venues and performers; see `staff.rs`.
+    pub fn is_single_organiser(&self) -> bool {
+        self.single_organiser
+    }
+}

@@ -68,7 +68,7 @@ impl Service {
         if let AccountOutcome::Rejected(rejection) = applied.outcome {
             return refused(rejection, applied.revision, applied.replayed);
         }
-        Ok(Some(templates::reset(account.email.to_string(), &format!("{}/#/reset/{token}", self.links))))
+        Ok(Some(templates::reset(account.email.to_string(), &format!("{}/#/reset/{token}", self.mail.base_url()))))
     }
 }
 

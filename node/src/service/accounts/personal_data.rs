@@ -13,8 +13,9 @@ use boxoffice_ledger::outcome::AccountOutcome;
 
 use super::users::account_view;
 use crate::mail::templates;
+use crate::service::mail::links::LinkRequest;
 use crate::service::payments::orders::refund_view;
-use crate::service::{LinkRequest, Service, refused};
+use crate::service::{Service, refused};
 
 /// The limit of a page that has all items. Lists read one item more.
 const ALL: usize = usize::MAX - 1;
@@ -41,7 +42,7 @@ impl PersonalData for Service {
         // That has brought the account's group and all event groups up to date.
         let cx = Context { freshness: Freshness::Local, ..cx };
         let (account, audit) = {
-            let accounts = self.accounts(self.user_group(user))?.read();
+            let accounts = self.account_ledger(self.user_group(user))?.read();
             (accounts.user(user).cloned().ok_or(Failure::NotFound("user"))?, audit_of(&accounts, user))
         };
         let orders = Tickets::orders(self, cx, caller, ALL, None).await?.value.items;

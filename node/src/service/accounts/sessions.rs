@@ -14,6 +14,7 @@ use super::users::account_view;
 use crate::accounts::credentials::{Kind, Named};
 use crate::accounts::passwords;
 use crate::new_id;
+use crate::service::shards::TokenState;
 use crate::service::{Applied, Service, linearizable, refused};
 
 impl Service {
@@ -43,7 +44,7 @@ impl Service {
     /// Hashes a password again if its hash has a lower cost than today's. If that fails, the next log-in tries again.
     async fn rehash_if_weak(&self, cx: Context, account: &Account, password: String) {
         if passwords::is_weak(&account.password_hash)
-            && let Ok(hash) = self.passwords.hash(password).await
+            && let Ok(hash) = self.accounts.passwords.hash(password).await
         {
             let command = PasswordCommand::Rehash { version: account.version, hash };
             let written = self.write_account(cx, account.id, &AccountCommand::Password { user: account.id, command }).await;
@@ -131,7 +132,7 @@ impl Service {
         if !self.has_group(self.user_group(user)) && crate::testing::planted::is_cached(grant.session) {
             return Ok((TokenStatus::Good, None));
         }
-        let (is_valid, email_confirmed) = self.ask_user(cx, user).standing(user, version, grant.session).await?.value;
+        let TokenState { is_valid, email_confirmed } = self.ask_user(cx, user).token_state(user, version, grant.session).await?.value;
         let status = match is_valid {
             Some(true) => TokenStatus::Good,
             Some(false) => TokenStatus::Over,

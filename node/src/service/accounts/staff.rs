@@ -45,7 +45,7 @@ impl Team for Service {
     }
 
     fn is_single_organiser(&self) -> bool {
-        self.single_organiser
+        self.accounts.is_single_organiser()
     }
 }
 
@@ -53,7 +53,8 @@ impl Service {
     /// Whether the caller manages an event, a venue or a performer with this owner; `None` = it belongs to the operators. Operators manage
     /// everything. Coordinators manage what they own, and with `single_organiser` everything else too.
     pub fn manages(&self, caller: Caller, owner: Option<UserId>) -> bool {
-        caller.role >= Role::Operator || (caller.role >= Role::Coordinator && (self.single_organiser || owner == Some(caller.user)))
+        caller.role >= Role::Operator
+            || (caller.role >= Role::Coordinator && (self.accounts.is_single_organiser() || owner == Some(caller.user)))
     }
 
     /// Whether a guest has bought tickets with this address.

@@ -32,11 +32,11 @@ impl Service {
     }
 
     /// Registers a customer.
-    pub async fn register(&self, cx: Context, request: Request, new: NewAccount) -> BackendResult<Written<backend::Account>> {
+    pub(super) async fn register(&self, cx: Context, request: Request, new: NewAccount) -> BackendResult<Written<backend::Account>> {
         let slot = new_id::slot_of_email(&new.email);
         let user = UserId::new(new_id::now_ms(), slot, new_id::entropy());
         // Hash the password even if the address is taken, so that the response time does not reveal it.
-        let password_hash = self.passwords.hash(new.password).await?;
+        let password_hash = self.accounts.passwords.hash(new.password).await?;
         let (email, name) = (new.email, new.name);
         let role = Role::Customer;
         let command = AccountCommand::Register { request, user, email: email.clone(), name: name.clone(), password_hash, role };
@@ -57,7 +57,7 @@ impl Service {
 
     /// The account that has an address now, confirmed by a quorum. Its group is that of the address, or another one if it changed to the
     /// address later.
-    pub async fn account_at(&self, cx: Context, email: &str) -> BackendResult<Option<Account>> {
+    pub(super) async fn account_at(&self, cx: Context, email: &str) -> BackendResult<Option<Account>> {
         let group = self.user_slot_group(new_id::slot_of_email(email));
         let (account, pointer) = self.ask(linearizable(cx), group).address(email.into()).await?.value;
         let Some(pointer) = pointer.filter(|_| account.is_none()) else { return Ok(account) };
@@ -87,7 +87,7 @@ impl Service {
 
     /// The caller's own account, if the password is right. An attacker with a stolen session may be guessing. Wrong passwords are counted
     /// per session and apart from log-ins, so that they never lock the owner out.
-    pub async fn own_account(&self, cx: Context, caller: Caller, password: String) -> BackendResult<Account> {
+    pub(super) async fn own_account(&self, cx: Context, caller: Caller, password: String) -> BackendResult<Account> {
         let account = self.account_now(cx, caller.user).await?;
         let name = match cx.grant.and_then(|grant| grant.session) {
             Some(session) => format!("{session}@session"),
@@ -97,28 +97,28 @@ impl Service {
     }
 
     /// The hash of a new password for an account, unless the password is easy to guess for somebody who knows its name and addresses.
-    pub async fn hash_new_password(&self, account: &Account, new: String) -> BackendResult<String> {
+    pub(super) async fn hash_new_password(&self, account: &Account, new: String) -> BackendResult<String> {
         let former = account.former_addresses.iter().map(|former| &*former.email);
         let personal: Vec<&str> = former.chain([account.name.as_str(), &*account.email]).collect();
         match password::problem(&new, &personal) {
             Some(problem) => Err(Failure::Invalid(vec![problem])),
-            None => Ok(self.passwords.hash(new).await?),
+            None => Ok(self.accounts.passwords.hash(new).await?),
         }
     }
 
     /// The account, if the password is right. Without an account, the refusal takes as long.
-    pub async fn with_password(&self, account: Option<Account>, password: String) -> BackendResult<Account> {
+    pub(super) async fn with_password(&self, account: Option<Account>, password: String) -> BackendResult<Account> {
         let hash = account.as_ref().map(|account| account.password_hash.clone());
-        let fits = self.passwords.verify(password, hash).await?;
+        let fits = self.accounts.passwords.verify(password, hash).await?;
         account.filter(|_| fits).ok_or(Failure::BadCredentials)
     }
 
-    pub async fn account(&self, cx: Context, user: UserId) -> BackendResult<Read<backend::Account>> {
+    pub(super) async fn account(&self, cx: Context, user: UserId) -> BackendResult<Read<backend::Account>> {
         self.find_in_account(cx, user, |account, _| Some(account_view(&account))).await?.ok_or(Failure::NotFound("user"))
     }
 
     /// Sets the role of an account.
-    pub async fn set_role(&self, write: WriteContext, user: UserId, role: Role) -> BackendResult<Written<backend::Account>> {
+    pub(super) async fn set_role(&self, write: WriteContext, user: UserId, role: Role) -> BackendResult<Written<backend::Account>> {
         let WriteContext { cx, caller, request } = write;
         check_role(caller, Role::Admin)?;
         if role == Role::Admin && !self.claimed(cx).await? {
@@ -138,7 +138,7 @@ impl Service {
 
     /// Releases an address that points to an account which no longer needs it: its change can no longer be undone, or a very late command
     /// left the pointer behind. Returns whether it makes sense to try the address again.
-    pub async fn free_if_stale(&self, cx: Context, email: &str) -> BackendResult<bool> {
+    pub(super) async fn free_if_stale(&self, cx: Context, email: &str) -> BackendResult<bool> {
         let group = self.user_slot_group(new_id::slot_of_email(email));
         let Some(pointer) = self.ask(linearizable(cx), group).address(email.into()).await?.value.1 else { return Ok(false) };
         let mut account = self.account_now(cx, pointer.user).await?;

@@ -12,7 +12,7 @@ use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::seats::{ListedFile, Stub, Stubs};
 use futures::future::try_join_all;
 
-use crate::backup::{self, location};
+use crate::backup;
 use crate::service::Service;
 
 /// The most events in each list of the status.
@@ -28,7 +28,7 @@ impl ArchiveAdmin for Service {
         let missing = self.missing_files();
         Ok(ArchiveStatus {
             node: self.node.0,
-            after_days: self.archiving.after_days,
+            after_days: self.archive.after_days,
             in_memory,
             archived,
             files,
@@ -36,7 +36,7 @@ impl ArchiveAdmin for Service {
             recalling: groups.iter().flat_map(|group| &group.value.2).copied().take(LISTED_MAX).map(Text).collect(),
             missing_count: missing.len(),
             missing: missing.into_iter().take(LISTED_MAX).map(missing_file).collect(),
-            cache_bytes: self.archive.orders.bytes.load(Relaxed),
+            cache_bytes: self.archive.files.orders.bytes.load(Relaxed),
         })
     }
 
@@ -59,7 +59,7 @@ impl ArchiveAdmin for Service {
         for stub in rest.collect::<Vec<&Stub>>() {
             for listed in stub.files().collect::<Vec<_>>() {
                 check.files += 1;
-                if self.archive.verify(listed).await {
+                if self.archive.files.verify(listed).await {
                     continue;
                 }
                 if repair && self.repair(listed).await {
@@ -79,18 +79,18 @@ impl ArchiveAdmin for Service {
 
 impl Service {
     /// A copy of the stubs of each event group that this node has.
-    pub fn all_stubs(&self) -> Vec<Stubs> {
-        self.events.values().map(|seats| seats.read().stubs().clone()).collect()
+    pub(super) fn all_stubs(&self) -> Vec<Stubs> {
+        self.replicas.events.values().map(|seats| seats.read().stubs().clone()).collect()
     }
 
     /// Reads a listed file, and fetches it from another replica of its group if this node lacks it.
     pub async fn archive_file(&self, listed: ListedFile) -> Result<bytes::Bytes, crate::archive::Unreadable> {
-        self.archive.read(listed, &self.other_replicas(self.event_group(listed.event))).await
+        self.archive.files.read(listed, &self.other_replicas(self.event_group(listed.event))).await
     }
 
     /// The files that this node is known to lack.
-    pub fn missing_files(&self) -> Vec<ListedFile> {
-        let missing = self.archive.missing.lock().clone();
+    pub(super) fn missing_files(&self) -> Vec<ListedFile> {
+        let missing = self.archive.files.missing.lock().clone();
         let listed = |(id, event)| self.seats(event).ok()?.read().stubs().get(event)?.files().find(|listed| listed.id == id);
         missing.into_iter().filter_map(listed).collect()
     }
@@ -102,16 +102,15 @@ impl Service {
         {
             tracing::warn!(file = %listed.id, "failed to take an archive file from the backups: {error:#}");
         }
-        self.archive.verify(listed).await
+        self.archive.files.verify(listed).await
     }
 
     async fn copy_from_backup(&self, listed: ListedFile) -> anyhow::Result<()> {
-        let (config, data_dir) = (self.backups.config.clone(), self.backups.data_dir.clone());
-        let location = tokio::task::spawn_blocking(move || location::Location::of_config(&config, &data_dir)).await??;
+        let location = self.backup.location().await?;
         // A file is named by its hash, so it may also come from the cluster that this one was restored from.
         for cluster in location.clusters().await? {
             if let Ok(Some(file)) = backup::archive::read(&location.open(cluster)?, listed.id).await {
-                return Ok(self.archive.store(listed.id, file).await?);
+                return Ok(self.archive.files.store(listed.id, file).await?);
             }
         }
         anyhow::bail!("{} has no intact copy", location.name())
@@ -128,7 +127,7 @@ impl Service {
     }
 
     pub fn of_archive(&self) -> Vec<Measure> {
-        let (counters, cache) = (&self.archive.counters, &self.archive.orders);
+        let (counters, cache) = (&self.archive.files.counters, &self.archive.files.orders);
         let missing = self.missing_files().into_iter().filter(|listed| listed.is_needed).count();
         vec![
             Measure::gauge("archive_events", "Events that are archived", archived_count(&self.all_stubs()) as f64),

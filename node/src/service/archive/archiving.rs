@@ -15,7 +15,6 @@ use boxoffice_ledger::seats::{ArchiveCodec, EventSale, SeatLedger, Stub};
 use boxoffice_ledger::time::{Millis, Timestamp};
 use boxoffice_raft::crash_point;
 use futures::future::join_all;
-use tokio::sync::Mutex;
 
 use super::reads::unreadable;
 use crate::archive::Unreadable;
@@ -31,18 +30,6 @@ const PIECES_AT_ONCE: usize = 16;
 /// An event that came back stays in memory at least this long, so that the command that needed it finds it.
 const RECALLED_FOR_MIN: Millis = Millis::from_mins(60);
 
-pub struct Archiving {
-    pub after_days: u16,
-    /// An event is recalled under one of these, so that requests for it do not send the same pieces.
-    recalling: [Mutex<()>; 8],
-}
-
-impl Archiving {
-    pub fn new(after_days: u16) -> Self {
-        Self { after_days, recalling: Default::default() }
-    }
-}
-
 /// When the doors of an event have closed, its sale has ended, and buyers can no longer refund tickets.
 fn finished_at(event: &Event) -> Timestamp {
     let ends = [Some(event.doors().1), event.refunds_until(&event.terms.refunds), event.ends_at()];
@@ -57,14 +44,14 @@ fn is_running(event: &Event, now: Timestamp) -> bool {
 impl Service {
     /// The events of a group that should be archived now, if they are settled.
     pub fn due_for_archive(&self, group: GroupId) -> Vec<EventId> {
-        let Some(replica) = self.events.get(&group) else { return Vec::new() };
-        let (now, after) = (self.clock(), Millis::from_mins(u64::from(self.archiving.after_days) * 24 * 60));
+        let Some(replica) = self.replicas.events.get(&group) else { return Vec::new() };
+        let (now, after) = (self.clock(), Millis::from_mins(u64::from(self.archive.after_days) * 24 * 60));
         let in_memory: Vec<(EventId, bool)> = {
             let ledger = replica.read();
             let is_just_back = |id| ledger.stubs().get(id).is_some_and(|stub| now < stub.recalled_at.plus(after.max(RECALLED_FOR_MIN)));
             ledger.events().filter(|sale| !is_just_back(sale.id())).map(|sale| (sale.id(), sale.queue().is_some())).collect()
         };
-        let catalog = self.catalog.read();
+        let catalog = self.replicas.catalog.read();
         let is_due =
             |event: &Event, has_queue| event.provisioned && finished_at(event).plus(after) <= now && !(has_queue && is_kept(event, now));
         let due = in_memory.into_iter().filter(|&(id, has_queue)| catalog.event(id).is_some_and(|event| is_due(event, has_queue)));
@@ -72,15 +59,15 @@ impl Service {
     }
 
     /// Whether an archived event has a new date, and must come back.
-    pub fn is_running_again(&self, stub: &Stub) -> bool {
-        stub.is_archived && self.catalog.read().event(stub.event).is_some_and(|event| is_running(event, self.clock()))
+    pub(super) fn is_running_again(&self, stub: &Stub) -> bool {
+        stub.is_archived && self.replicas.catalog.read().event(stub.event).is_some_and(|event| is_running(event, self.clock()))
     }
 
     /// Brings an archived event back before it gets these dates, unless they are past too. If it is archived again in between, the archive
     /// worker recalls it within a minute.
     pub async fn recall_if_running(&self, cx: Context, event: &Event) -> BackendResult<()> {
         let now = self.clock();
-        let was_over = self.catalog.read().event(event.id).is_some_and(|old| old.provisioned && !is_running(old, now));
+        let was_over = self.replicas.catalog.read().event(event.id).is_some_and(|old| old.provisioned && !is_running(old, now));
         let ask = self.ask_event(cx, event.id);
         if was_over && is_running(event, now) && ask.sale(event.id).await?.value.is_some_and(|sale| sale.is_archived) {
             Box::pin(ask.recall(event.id)).await?;
@@ -98,7 +85,7 @@ impl Service {
     ///
     /// # Errors
     /// `Rejected` with the reason if the event is not ready. `NotReady` if a replica did not store the file; the event stays in memory.
-    pub async fn archive_event(&self, cx: Context, event: EventId) -> BackendResult<Revision> {
+    pub(super) async fn archive_event(&self, cx: Context, event: EventId) -> BackendResult<Revision> {
         let (group, seats) = (self.event_group(event), self.seats(event)?);
         self.barrier(cx, CATALOG).await?;
         let (revision, _) = self.barrier(cx, group).await?;
@@ -112,7 +99,7 @@ impl Service {
         // After `fences`: a replica that is not in this list has a later fence, which refuses the command.
         let replicas = self.other_replicas(group);
         self.check_finished(&sale).or_else(|rejection| refused(rejection, revision, false))?;
-        let (files, at) = (self.archive.files.clone(), at.max(self.clock()));
+        let (files, at) = (self.archive.files.files.clone(), at.max(self.clock()));
         let written = blocking(move || match sale.check_settled(at) {
             Ok(()) => write_file(&sale, &codec, &files).map(Ok),
             Err(rejection) => Ok(Err(rejection)),
@@ -121,7 +108,7 @@ impl Service {
         let (file, digest) = written.or_else(|rejection| refused(rejection, revision, false))?;
         crash_point!("archive.after_file");
         let timeout = cx.deadline.saturating_duration_since(Instant::now());
-        let copies = join_all(replicas.iter().map(|&replica| self.archive.copy_to(replica, file.id, timeout))).await;
+        let copies = join_all(replicas.iter().map(|&replica| self.archive.files.copy_to(replica, file.id, timeout))).await;
         if let Some((replica, _)) = replicas.iter().zip(copies).find(|(_, is_kept)| !is_kept) {
             return Err(Failure::NotReady(format!("{replica} did not store the event's file: it must be running, and have disk space.")));
         }
@@ -136,7 +123,7 @@ impl Service {
     }
 
     fn check_finished(&self, sale: &EventSale) -> Result<(), Rejection> {
-        let (catalog, now) = (self.catalog.read(), self.clock());
+        let (catalog, now) = (self.replicas.catalog.read(), self.clock());
         let detail = match catalog.event(sale.id()).filter(|event| event.provisioned) {
             None => "the event's sale is still being set up".to_owned(),
             Some(event) if is_running(event, now) => {
@@ -164,7 +151,7 @@ impl Service {
 
     async fn send_pieces(&self, cx: Context, event: EventId) -> BackendResult<Revision> {
         let (group, seats) = (self.event_group(event), self.seats(event)?);
-        let _turn = self.archiving.recalling[event.0 as usize % self.archiving.recalling.len()].lock().await;
+        let _turn = self.archive.recalling[event.0 as usize % self.archive.recalling.len()].lock().await;
         let (mut loaded, mut content) = (None, Vec::new());
         loop {
             let (revision, _) = self.barrier(cx, group).await?;
@@ -179,7 +166,7 @@ impl Service {
                 return Ok(revision);
             };
             if loaded.replace(stub.file.id) != Some(stub.file.id) {
-                let file = self.archive.read(stub.newest_file(), &self.other_replicas(group)).await.map_err(unreadable)?;
+                let file = self.archive.files.read(stub.newest_file(), &self.other_replicas(group)).await.map_err(unreadable)?;
                 let bytes = stub.file.bytes;
                 content = blocking(move || unpack(&file, bytes)).await.map_err(|_| unreadable(Unreadable::Lost))?;
             }
@@ -191,7 +178,7 @@ impl Service {
             let pieces: Vec<SeatCommand> = offsets.map(piece).collect();
             for applied in join_all(pieces.iter().map(|piece| self.propose::<SeatLedger>(cx, group, piece))).await {
                 if let SeatOutcome::Rejected(rejection) = applied?.outcome {
-                    self.archive.count_failure();
+                    self.archive.files.count_failure();
                     tracing::error!(%event, file = %stub.file.id, ?rejection, "the ledger refused an archived event");
                     return Err(unreadable(Unreadable::Lost));
                 }

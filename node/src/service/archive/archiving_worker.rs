@@ -30,14 +30,14 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
 
 /// Completes the recalls that a request has begun. With `compare`, also recalls the events with a new date.
 async fn recall_wanted(service: &Service, group: GroupId, compare: bool) {
-    let Some(stubs) = service.events.get(&group).map(|seats| seats.read().stubs().clone()) else { return };
+    let Some(stubs) = service.replicas.events.get(&group).map(|seats| seats.read().stubs().clone()) else { return };
     let mut wanted: Vec<EventId> = stubs.recalls().collect();
     if compare {
         wanted.extend(stubs.all().filter(|stub| service.is_running_again(stub)).map(|stub| stub.event));
     }
     for event in wanted {
         if let Err(failure) = service.recall(long_context(), event).await {
-            service.archive.count_failure();
+            service.archive.files.count_failure();
             tracing::warn!(%event, ?failure, "failed to recall an archived event, retrying");
         }
     }
@@ -53,7 +53,7 @@ async fn archive_due(service: &Service, group: GroupId) {
             Ok(_) => {}
             Err(Failure::Rejected(rejection, _)) => tracing::debug!(%event, ?rejection, "event not archived yet"),
             Err(failure) => {
-                service.archive.count_failure();
+                service.archive.files.count_failure();
                 tracing::warn!(%event, ?failure, "failed to archive an event, retrying");
                 // Usually a node is down or full, and the next event would fail too.
                 tokio::time::sleep(EVERY).await;

@@ -32,7 +32,7 @@ pub async fn run(service: Arc<Service>) {
             for files in stubs.files().collect::<Vec<_>>().chunks(FILES_AT_ONCE) {
                 check(&service, files.to_vec(), move |id| is_due(id, since, hour)).await;
                 tokio::time::sleep(PAUSE_PER_FILE * files.len() as u32).await;
-                service.archive.forget_unused();
+                service.archive.files.forget_unused();
             }
         }
         remove_join_lists(&service, &all).await;
@@ -41,11 +41,11 @@ pub async fn run(service: Arc<Service>) {
 
 /// Looks for these files, verifies those that are due, and fetches those that have gone missing.
 async fn check(service: &Service, files: Vec<ListedFile>, is_due: impl Fn(ArchiveId) -> bool + Send + 'static) {
-    let here = service.archive.files.clone();
+    let here = service.archive.files.files.clone();
     let is_here = move |id| if is_due(id) { here.read(id).is_some() } else { here.has(id) };
     let lacking = blocking(move || Ok(files.into_iter().filter(|listed| !is_here(listed.id)).collect::<Vec<_>>())).await;
     for listed in lacking.unwrap_or_default() {
-        if !service.archive.missing.lock().contains_key(&listed.id) {
+        if !service.archive.files.missing.lock().contains_key(&listed.id) {
             let _ = service.archive_file(listed).await;
         }
     }

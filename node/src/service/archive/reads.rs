@@ -118,7 +118,7 @@ impl Service {
         if archived.is_empty() {
             return Ok(None);
         }
-        if let Some((stub, found)) = self.archive.cached_order(order, archived).await {
+        if let Some((stub, found)) = self.archive.files.cached_order(order, archived).await {
             return Ok(Some((stub.event, found)));
         }
         let mut outcome = Ok(None);
@@ -127,7 +127,7 @@ impl Service {
                 Ok(sale) => {
                     let Some(view) = sale.order(order) else { continue };
                     let found = PastOrder::of(&sale, &view.order);
-                    self.archive.cache_orders(stub.file.id, sale);
+                    self.archive.files.cache_orders(stub.file.id, sale);
                     return Ok(Some((stub.event, found)));
                 }
                 // The order may be in the next file.
@@ -140,7 +140,7 @@ impl Service {
     async fn load(&self, cx: Context, stub: &Stub) -> BackendResult<Arc<EventSale>> {
         let codec = self.seats(stub.event)?.read().archive_codec();
         let replicas = self.other_replicas(self.event_group(stub.event));
-        let loaded = tokio::time::timeout_at(cx.deadline.into(), Box::pin(self.archive.load(stub, codec, &replicas))).await;
+        let loaded = tokio::time::timeout_at(cx.deadline.into(), Box::pin(self.archive.files.load(stub, codec, &replicas))).await;
         loaded.map_err(|_| Failure::Overloaded(1_000))?.map_err(unreadable)
     }
 }

@@ -11,8 +11,9 @@ use futures::future::join_all;
 use futures::{StreamExt, TryStreamExt, stream};
 
 use crate::payments::{NoResponse, ProviderPayment, ProviderStatus};
+use crate::service::payments::provider_reports::Later;
 use crate::service::payments::reconcile::StepOutcome;
-use crate::service::{Later, Service, context_of_system, linearizable};
+use crate::service::{Service, context_of_system, linearizable};
 
 /// Concurrent calls to the provider, for each group.
 const AT_ONCE: usize = 32;
@@ -37,10 +38,10 @@ pub struct Settled {
 impl Service {
     /// Fails while payments are being settled after a restore.
     pub fn check_open(&self) -> BackendResult<()> {
-        if self.backups.selling.0.load(Ordering::Relaxed) {
+        if self.backup.selling.0.load(Ordering::Relaxed) {
             return Ok(());
         }
-        let catalog = self.catalog.read();
+        let catalog = self.replicas.catalog.read();
         if !catalog.backup_status().is_open() {
             return Err(Failure::Restoring);
         }
@@ -48,7 +49,7 @@ impl Service {
             // An empty catalog does not know of a restore yet. It has no events to sell either, so do not remember this result.
             return Ok(());
         }
-        self.backups.selling.0.store(true, Ordering::Relaxed);
+        self.backup.selling.0.store(true, Ordering::Relaxed);
         Ok(())
     }
 
@@ -56,7 +57,7 @@ impl Service {
     ///
     /// # Errors
     /// What did not respond, as text.
-    pub async fn settle_after_restore(&self, recovery: &Recovery) -> Result<Settled, &'static str> {
+    pub(super) async fn settle_after_restore(&self, recovery: &Recovery) -> Result<Settled, &'static str> {
         for group in self.counts.all() {
             self.ask(linearizable(context_of_system()), group).position().await.map_err(|_| "a group has no quorum")?;
         }
@@ -65,13 +66,14 @@ impl Service {
             let open = open.map_err(|_| "a group has no quorum")?.value;
             asked += open.ok_or("the payment provider does not respond to queries about open payments")?;
         }
-        if !self.provider.takes_payments() {
+        if !self.payments.takes_payments() {
             if asked > 0 {
                 tracing::error!(open = asked, "open payments need a payment provider");
             }
             return Ok(Settled::default());
         }
-        let later = self.payments_after(recovery).await.map_err(|NoResponse| "the payment provider does not list its payments")?;
+        let since_s = (recovery.cut_at.0 / 1_000_000).saturating_sub(CLOCKS_S);
+        let later = self.payments.created_since(since_s).await.map_err(|NoResponse| "the payment provider does not list its payments")?;
         let mut settled = Settled { asked: asked + later.len() as u64, returned: 0 };
         let ended: Vec<bool> = stream::iter(later.into_iter().map(|payment| self.return_if_unknown(payment)))
             .buffer_unordered(AT_ONCE)
@@ -86,20 +88,6 @@ impl Service {
         let responded = |step: StepOutcome| if step == StepOutcome::NoResponse { Err(NoResponse) } else { Ok(()) };
         let attempts = stream::iter(attempts.into_iter().map(|open| async move { responded(self.reconcile(&open).await) }));
         attempts.buffer_unordered(AT_ONCE).try_collect().await
-    }
-
-    /// This cluster's payments that the provider created after the cut, or shortly before.
-    async fn payments_after(&self, recovery: &Recovery) -> Result<Vec<ProviderPayment>, NoResponse> {
-        let since_s = (recovery.cut_at.0 / 1_000_000).saturating_sub(CLOCKS_S);
-        let (mut found, mut after) = (Vec::new(), None);
-        loop {
-            let page = self.provider.list(since_s, after.as_deref()).await?;
-            found.extend(page.payments);
-            after = page.next;
-            if after.is_none() {
-                return Ok(found);
-            }
-        }
     }
 
     /// Voids or refunds a payment, if the restored state does not have it. Returns whether there was any money to return.

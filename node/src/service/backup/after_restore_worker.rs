@@ -18,7 +18,7 @@ pub async fn run(service: Arc<Service>) {
     loop {
         tokio::time::sleep(PAUSE).await;
         let recovery = {
-            let catalog = service.catalog.read();
+            let catalog = service.replicas.catalog.read();
             // Before the first entry is applied, it is unknown whether there was a restore.
             if catalog.at().0 == 0 {
                 continue;

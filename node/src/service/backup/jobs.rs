@@ -1,7 +1,6 @@
 //! Requests for backups, and their status. A worker on the leader of the catalog makes the backups.
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
 use std::sync::Arc;
 
 use async_trait::async_trait;
@@ -9,7 +8,6 @@ use boxoffice_api::backend::{
     BackendResult, BackupStatus, BackupView, Backups, Context, Failure, Measure, Read, RecoveryView, Sample, WriteContext, Written,
 };
 use boxoffice_api::wire::{Rfc3339, Text};
-use boxoffice_cluster_config::backup::Backup;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{CatalogCommand, Role};
@@ -18,37 +16,15 @@ use boxoffice_ledger::model::backup::BackupCommand;
 use boxoffice_ledger::outcome::CatalogOutcome;
 use boxoffice_ledger::time::Timestamp;
 
-use super::after_restore::Selling;
 use crate::backup::chain::{ClusterInfo, Cut, GroupHistory, Source};
 use crate::backup::location::default_dir;
-use crate::backup::status::{Running, SharedStatus};
+use crate::backup::status::Running;
 use crate::backup::target::fresh_id;
 use crate::service::catalog::events::check_role;
 use crate::service::shards::RemoteHistory;
 use crate::service::{Service, audited, context_of_system, linearizable, refused};
 
-/// Settings and status of this node's backups.
-pub struct BackupJobs {
-    pub config: Backup,
-    /// The node's data directory.
-    pub data_dir: PathBuf,
-    pub standing: Arc<SharedStatus>,
-    /// Fingerprint of the cluster's secret.
-    secret: [u8; 32],
-    pub(super) selling: Selling,
-}
-
-impl BackupJobs {
-    pub fn new(config: Backup, data_dir: PathBuf, secret: &[u8; 32]) -> Self {
-        Self {
-            config,
-            data_dir,
-            standing: Arc::default(),
-            secret: crate::process::secret::fingerprint(secret),
-            selling: Selling::default(),
-        }
-    }
-
+impl super::State {
     fn target(&self) -> String {
         match (&self.config.s3, &self.config.dir) {
             (Some(bucket), _) => format!("bucket {}", bucket.bucket),
@@ -82,14 +58,14 @@ impl Backups for Service {
 
     async fn backups(&self, cx: Context) -> BackendResult<Read<BackupStatus>> {
         let Read { value: backup_status, revision, age_ms } =
-            self.read(cx, &self.catalog, |catalog| catalog.backup_status().clone()).await?;
-        let (config, now) = (&self.backups.config, self.backups.standing.now());
+            self.read(cx, &self.replicas.catalog, |catalog| catalog.backup_status().clone()).await?;
+        let (config, now) = (&self.backup.config, self.backup.status.now());
         let every_us = u64::from(config.every_hours) * 3_600_000_000;
         let last_at = backup_status.last.as_ref().map(|last| last.began_at);
         let value = BackupStatus {
             enabled: config.enabled,
-            target: self.backups.target(),
-            on_own_disk: self.backups.is_own_disk() || now.is_dir_on_own_disk,
+            target: self.backup.target(),
+            on_own_disk: self.backup.is_own_disk() || now.is_dir_on_own_disk,
             encrypted: config.key_file.is_some(),
             every_hours: config.every_hours,
             ship_seconds: config.ship_seconds,
@@ -108,8 +84,8 @@ impl Backups for Service {
 
     async fn backup(&self, cx: Context, backup: BackupId) -> BackendResult<Read<BackupView>> {
         let Read { value: backup_status, revision, age_ms } =
-            self.read(cx, &self.catalog, |catalog| catalog.backup_status().clone()).await?;
-        let running = self.backups.standing.now().running.filter(|running| running.backup == backup).map(run_of);
+            self.read(cx, &self.replicas.catalog, |catalog| catalog.backup_status().clone()).await?;
+        let running = self.backup.status.now().running.filter(|running| running.backup == backup).map(run_of);
         let ended = || backup_status.last.into_iter().chain(backup_status.failed).find(|note| note.backup == backup).map(BackupView::ended);
         let was_asked = || backup_status.asked.filter(|id| *id == backup).map(BackupView::asked);
         let value = running.or_else(was_asked).or_else(ended).ok_or(Failure::NotFound("backup"))?;
@@ -126,15 +102,15 @@ impl Service {
     ///
     /// # Errors
     /// When this node belongs to no cluster.
-    pub fn about_backups(&self) -> anyhow::Result<ClusterInfo> {
-        let (cluster_id, secret) = (self.check_bootstrapped().map_err(anyhow::Error::msg)?, self.backups.secret.to_vec());
+    pub(super) fn about_backups(&self) -> anyhow::Result<ClusterInfo> {
+        let (cluster_id, secret) = (self.check_bootstrapped().map_err(anyhow::Error::msg)?, self.backup.secret.to_vec());
         let incarnation = self.groups.get(&CATALOG).map_or(0, boxoffice_raft::group::Group::incarnation);
-        Ok(ClusterInfo { cluster: self.cluster.clone(), cluster_id, secret, incarnation, counts: self.counts })
+        Ok(ClusterInfo { cluster: self.cluster.name().clone(), cluster_id, secret, incarnation, counts: self.counts })
     }
 
     /// The id of the next backup. It sorts after the last one, even if clocks were ahead at that time.
-    pub fn next_backup_id(&self) -> BackupId {
-        let last_ms = self.catalog.read().backup_status().last.as_ref().map_or(0, |last| last.backup.made_at_ms());
+    pub(super) fn next_backup_id(&self) -> BackupId {
+        let last_ms = self.replicas.catalog.read().backup_status().last.as_ref().map_or(0, |last| last.backup.made_at_ms());
         fresh_id(self.clock().as_millis().max(last_ms + 1))
     }
 
@@ -142,7 +118,7 @@ impl Service {
     ///
     /// # Errors
     /// When a group has no quorum.
-    pub async fn cut_for_backup(self: &Arc<Self>) -> anyhow::Result<Cut> {
+    pub(super) async fn cut_for_backup(self: &Arc<Self>) -> anyhow::Result<Cut> {
         let (until_us, cx) = (self.clock().0, linearizable(context_of_system()));
         let mut groups = BTreeMap::new();
         for group in self.counts.all() {
@@ -161,8 +137,8 @@ impl Service {
 
     /// The metrics of backups.
     pub fn of_backups(&self) -> Vec<Measure> {
-        let now = self.backups.standing.now();
-        let last = self.catalog.read().backup_status().last.clone();
+        let now = self.backup.status.now();
+        let last = self.replicas.catalog.read().backup_status().last.clone();
         let since = |at_us: u64| self.clock().0.saturating_sub(at_us) as f64 / 1e6;
         // No sample while there is no value.
         let known = |name, help, value: Option<f64>| {

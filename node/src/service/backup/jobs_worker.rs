@@ -30,8 +30,9 @@ use crate::backup::reading;
 use crate::backup::restore::format_time;
 use crate::backup::target::Target;
 use crate::backup::{self, chain, disk, lists, location, media};
+use crate::service::payments::reconcile::clip;
 use crate::service::workers::{context, leads_catalog, write};
-use crate::service::{Service, blocking_messages, clip, linearizable};
+use crate::service::{Service, blocking_messages, linearizable};
 
 /// How often to check whether something is due.
 const LOOK: Duration = Duration::from_millis(500);
@@ -76,7 +77,7 @@ pub async fn run(service: Arc<Service>) {
 
 /// Checks the configured directory on every node, so that a missing disk is reported before this node has to make the backups.
 async fn watch_dir(service: &Service) {
-    let jobs = &service.backups;
+    let jobs = &service.backup;
     let Some(dir) = jobs.config.dir.as_ref().filter(|_| jobs.config.enabled) else { return };
     loop {
         tokio::time::sleep(LOOK).await;
@@ -85,14 +86,14 @@ async fn watch_dir(service: &Service) {
         let look = move || disk::claim(&paths.0, &paths.1, cluster_id).map(|()| disk::is_own(&paths.0, &paths.1));
         let Ok(found) = tokio::task::spawn_blocking(look).await else { continue };
         let (is_own, failure) = (matches!(found, Ok(true)), found.err().map(|error| format!("{error:#}")));
-        let before = jobs.standing.now();
+        let before = jobs.status.now();
         if let Some(error) = failure.as_ref().filter(|_| before.dir_failure.is_none()) {
             tracing::error!(error, "backup directory not usable");
         }
         if is_own && !before.is_dir_on_own_disk {
             tracing::warn!(dir = %dir.display(), "backups are on this node's own disk and would be lost with it: mount another");
         }
-        jobs.standing.change(|now| (now.dir_failure, now.is_dir_on_own_disk) = (failure, is_own));
+        jobs.status.change(|now| (now.dir_failure, now.is_dir_on_own_disk) = (failure, is_own));
     }
 }
 
@@ -109,13 +110,13 @@ async fn lead(service: Arc<Service>) {
             }
             continue;
         }
-        let asked = service.catalog.read().backup_status().asked;
-        if duty.next.is_none() && service.backups.config.enabled {
-            service.backups.standing.change(|now| now.since_us = Some(service.clock().0));
+        let asked = service.replicas.catalog.read().backup_status().asked;
+        if duty.next.is_none() && service.backup.config.enabled {
+            service.backup.status.change(|now| now.since_us = Some(service.clock().0));
         }
         let ship_after = ship_after(&service);
         let due_at = *duty.next.get_or_insert_with(|| Instant::now() + ship_after.min(SETTLED));
-        if asked.is_none() && (!service.backups.config.enabled || Instant::now() < due_at) {
+        if asked.is_none() && (!service.backup.config.enabled || Instant::now() < due_at) {
             continue;
         }
         let begun = Instant::now();
@@ -127,7 +128,7 @@ async fn lead(service: Arc<Service>) {
                 Instant::now() + RETRY.min(ship_after)
             }
         });
-        if !service.backups.config.enabled {
+        if !service.backup.config.enabled {
             // This backup was requested. With backups disabled it is not extended.
             reset_status(&service);
             duty.chain = None;
@@ -137,15 +138,15 @@ async fn lead(service: Arc<Service>) {
 
 /// Time between two rounds: half of what is configured, so that the configured time holds even if a round is slow or the leader changes.
 fn ship_after(service: &Service) -> Duration {
-    Duration::from_secs(service.backups.config.ship_seconds.into()) / 2
+    Duration::from_secs(service.backup.config.ship_seconds.into()) / 2
 }
 
 /// By default, backups are on the same disk as the data and would be lost with it. Operators must know that.
 fn warn_of_own_disk(service: &Service) {
-    let config = &service.backups.config;
+    let config = &service.backup.config;
     if config.enabled && config.dir.is_none() && config.s3.is_none() {
         tracing::warn!(
-            dir = %location::default_dir(&service.backups.data_dir).display(),
+            dir = %location::default_dir(&service.backup.data_dir).display(),
             "backups are written to this node's own disk and would be lost with it: set backup.dir or [backup.s3] to another location"
         );
     }
@@ -153,8 +154,8 @@ fn warn_of_own_disk(service: &Service) {
 
 /// Keeps the log entries that the backup does not have yet. Every node does this.
 fn keep_log(service: &Service) {
-    if service.backups.config.enabled {
-        backup::keep_log(service.groups.values(), service.catalog.read().backup_status());
+    if service.backup.config.enabled {
+        backup::keep_log(service.groups.values(), service.replicas.catalog.read().backup_status());
     } else {
         service.groups.values().for_each(|group| group.keep_entries_after(None));
     }
@@ -162,13 +163,13 @@ fn keep_log(service: &Service) {
 
 /// Resets the status when this node stops making backups.
 fn reset_status(service: &Service) {
-    service.backups.standing.change(|now| (now.since_us, now.chain, now.running, now.failure) = (None, None, None, None));
+    service.backup.status.change(|now| (now.since_us, now.chain, now.running, now.failure) = (None, None, None, None));
 }
 
 impl LeaderState {
     async fn round(&mut self, service: &Arc<Service>, asked: Option<BackupId>) -> anyhow::Result<()> {
         if self.target.is_none() {
-            let (config, data_dir) = (service.backups.config.clone(), service.backups.data_dir.clone());
+            let (config, data_dir) = (service.backup.config.clone(), service.backup.data_dir.clone());
             let cluster_id = service.about_backups()?.cluster_id;
             self.target = Some(tokio::task::spawn_blocking(move || location::open_own(&config, &data_dir, cluster_id)).await??);
         }
@@ -180,7 +181,7 @@ impl LeaderState {
         if self.chain.is_none() && !self.has_looked {
             self.find_resumable(service).await?;
         }
-        let every_us = u64::from(service.backups.config.every_hours) * 3_600_000_000;
+        let every_us = u64::from(service.backup.config.every_hours) * 3_600_000_000;
         let is_outdated = self.chain.as_ref().is_none_or(|chain| chain.is_outdated(service.clock().0, every_us));
         if asked.is_some() || self.is_broken || is_outdated {
             return self.make(service, asked).await;
@@ -194,7 +195,7 @@ impl LeaderState {
         if let Some(newest) = reading::list(target).await?.pop() {
             match newest.stored {
                 Ok(stored) => {
-                    self.chain = Chain::resume(target, &service.about_backups()?, &stored, service.backups.config.mib_per_second).await?
+                    self.chain = Chain::resume(target, &service.about_backups()?, &stored, service.backup.config.mib_per_second).await?
                 }
                 Err(error) => tracing::error!(backup = %newest.backup, %error, "newest backup unreadable, making another"),
             }
@@ -207,11 +208,11 @@ impl LeaderState {
     /// Records in the catalog how far the backup is.
     async fn publish(&self, service: &Service) {
         publish_progress(service, self.chain.as_ref());
-        let Some(chain) = self.chain.as_ref().filter(|_| service.backups.config.enabled) else { return };
+        let Some(chain) = self.chain.as_ref().filter(|_| service.backup.config.enabled) else { return };
         let ends = chain.ends();
         let news = |known: &BackupStatus| ends.iter().map(|&(group, end)| end.saturating_sub(known.shipped(group))).sum::<u64>();
         // The last record of this kind is itself one new entry. Ignore it, so that a quiet cluster stays quiet.
-        if news(service.catalog.read().backup_status()) <= 1 {
+        if news(service.replicas.catalog.read().backup_status()) <= 1 {
             return;
         }
         let shipped = CatalogCommand::BackupStatus(BackupCommand::Shipped(ends));
@@ -231,7 +232,7 @@ impl LeaderState {
         self.try_make(service, backup).await?;
         self.making = None;
         let took = begun.elapsed();
-        service.backups.standing.change(|now| {
+        service.backup.status.change(|now| {
             (now.running, now.failure) = (None, None);
             now.took_ms = u64::try_from(took.as_millis()).unwrap_or(u64::MAX);
         });
@@ -254,8 +255,8 @@ impl LeaderState {
             write::<CatalogLedger>(service, CATALOG, &nothing).await.map_err(|_| anyhow::anyhow!("the catalog has no quorum"))?;
         }
         let cut = service.cut_for_backup().await?;
-        let config = &service.backups.config;
-        let reading = Reading { standing: Arc::clone(&service.backups.standing), mib_per_second: config.mib_per_second };
+        let config = &service.backup.config;
+        let reading = Reading { standing: Arc::clone(&service.backup.status), mib_per_second: config.mib_per_second };
         let about = service.about_backups()?;
         let begin = async { anyhow::Ok((chain::begin(target, &about, backup, &cut, &reading).await?, StoredFiles::intact(target).await?)) };
         let (begun, intact) = tokio::select! {
@@ -280,7 +281,7 @@ impl LeaderState {
         chain.add(target, &cut).await?;
         self.publish(service).await;
         add_images(service, target, &mut self.images).await?;
-        service.backups.standing.change(|now| now.failure = None);
+        service.backup.status.change(|now| now.failure = None);
         Ok(())
     }
 
@@ -296,7 +297,7 @@ impl LeaderState {
         (self.target, self.chain, self.has_looked) = (None, None, self.is_broken);
         (self.images, self.archive_files) = Default::default();
         tracing::error!("backup failed: {error:#}");
-        service.backups.standing.change(|now| {
+        service.backup.status.change(|now| {
             now.running = None;
             now.failures += 1;
             now.failure = Some(format!("{error:#}"));
@@ -365,7 +366,7 @@ async fn add_archive_files(service: &Service, target: &Target, files: &mut Archi
 
 /// Shows how far the backup is on this node.
 fn publish_progress(service: &Service, chain: Option<&Chain>) {
-    service.backups.standing.change(|now| {
+    service.backup.status.change(|now| {
         now.chain = chain.map(|chain| chain.backup);
         (now.until_us, now.bytes) = chain.map_or((0, 0), |chain| (chain.until_us(), chain.bytes()));
     });
@@ -407,7 +408,7 @@ async fn add_list(service: &Service, target: &Target, backup: BackupId, event: E
         service.ask_event(linearizable(context()), event).join_list(event).await.map_err(|_| no_quorum(service.event_group(event)))?;
     let (Some(tree), mut tiles) = (list.head, blocking_messages(list.more)) else { return Ok(()) };
     let read = move |_| Ok(tiles.next().transpose()?.and_then(|tile| unpack(&tile)).unwrap_or_default());
-    lists::add(target, backup, event, tree, service.backups.config.mib_per_second, read).await
+    lists::add(target, backup, event, tree, service.backup.config.mib_per_second, read).await
 }
 
 fn no_quorum(group: GroupId) -> anyhow::Error {
@@ -418,8 +419,8 @@ async fn add_images(service: &Service, target: &Target, known: &mut HashSet<Medi
     if boxoffice_raft::testing::planted::has("backup-log-before-files") {
         add_archive_files(service, target, &mut ArchiveFiles::default()).await?;
     }
-    let images = service.catalog.read().events().flat_map(|event| event.images.iter().copied()).collect();
-    let get = |image| async move { service.media.stored_file(image).await.ok().flatten() }.boxed();
+    let images = service.replicas.catalog.read().events().flat_map(|event| event.images.iter().copied()).collect();
+    let get = |image| async move { service.media.library().stored_file(image).await.ok().flatten() }.boxed();
     let missing = media::add(target, images, known, &get).await?;
     if missing > 0 {
         tracing::warn!(missing, "images of events missing on this node and in the backup");

@@ -50,7 +50,7 @@ impl Booking for Service {
     }
 
     fn check_hold_capacity(&self, event: EventId) -> BackendResult<()> {
-        let is_refused = self.hold_limiters.get(&self.event_group(event)).is_some_and(|limiter| limiter.shed(Arrival::now()));
+        let is_refused = self.booking.hold_limiters.get(&self.event_group(event)).is_some_and(|limiter| limiter.shed(Arrival::now()));
         if is_refused { Err(SHED) } else { Ok(()) }
     }
 
@@ -79,7 +79,7 @@ impl Booking for Service {
             let number = |name: &Option<String>| name.as_deref().map_or(Some(None), |name| terms.type_named(name).map(Some));
             Some((terms.currency, names.iter().map(number).collect::<Option<Vec<_>>>()?))
         };
-        let found = self.find(cx, &self.catalog, look).await?;
+        let found = self.find(cx, &self.replicas.catalog, look).await?;
         let unknown = || invalid("/ticket_types", "no_such_type", "must have names from the event's ticket_types, or null");
         let (currency, types) = found.ok_or_else(unknown)?.value;
         let command = SeatCommand::SetTypes { request, event, hold, user: caller.user, types, bounds: self.payable_totals(currency) };
@@ -122,7 +122,7 @@ impl Service {
     /// Refuses a hold if its group is overloaded, and otherwise counts it as in flight. `None` for people with a queue session: they have
     /// waited already, and admission limits their number.
     fn shed_if_overloaded(&self, caller: Caller, event: EventId, input: &HoldInput) -> BackendResult<Option<HoldPermit<'_>>> {
-        let limiter = self.hold_limiters.get(&self.event_group(event)).ok_or(Failure::NotFound("event"))?;
+        let limiter = self.booking.hold_limiters.get(&self.event_group(event)).ok_or(Failure::NotFound("event"))?;
         // The pass is not enough, because it outlives the session.
         if input.has_entered && self.has_queue_session(event, caller.user) {
             return Ok(None);
@@ -188,7 +188,7 @@ impl Service {
         if self.seats(event)?.read().event(event).is_none_or(|sale| !sale.is_sold_out(now)) {
             return Ok(None);
         }
-        let permit = self.sold_out_holds.get(&group).map(Semaphore::try_acquire).transpose();
+        let permit = self.booking.sold_out_holds.get(&group).map(Semaphore::try_acquire).transpose();
         permit.map_err(|_| Failure::Overloaded(1_000))
     }
 
@@ -201,7 +201,7 @@ impl Service {
     /// Limits on this caller's hold that do not follow from the event's terms.
     pub(super) async fn hold_bounds(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<HoldBounds> {
         let look = |catalog: &CatalogLedger| catalog.event(event).map(|event| (event.sales_end(), event.terms.currency));
-        let (end, currency) = self.find(cx, &self.catalog, look).await?.ok_or(Failure::NotFound("event"))?.value;
+        let (end, currency) = self.find(cx, &self.replicas.catalog, look).await?.ok_or(Failure::NotFound("event"))?.value;
         let is_confirmed = self.email_confirmed(cx, caller).await?;
         let origin = cx.from.filter(|_| is_confirmed.is_some()).map(|address| self.credentials.origin(address));
         Ok(HoldBounds { sales_end: Some(end), origin, is_confirmed: is_confirmed == Some(true), ..self.payable_totals(currency) })
@@ -212,7 +212,7 @@ impl Service {
     async fn email_confirmed(&self, cx: Context, caller: Caller) -> BackendResult<Option<bool>> {
         match cx.grant.and_then(|grant| grant.email_confirmed) {
             _ if caller.role > Role::Customer => Ok(None),
-            None => Ok(Box::pin(self.ask_user(cx, caller.user).standing(caller.user, 0, None)).await?.value.1),
+            None => Ok(Box::pin(self.ask_user(cx, caller.user).token_state(caller.user, 0, None)).await?.value.email_confirmed),
             known => Ok(known),
         }
     }

@@ -20,7 +20,7 @@ const EVERY: Duration = Duration::from_secs(1);
 const STEPS_MAX: usize = 500;
 
 pub async fn run(service: Arc<Service>, group: GroupId) {
-    let Some(replica) = service.events.get(&group).cloned() else { return };
+    let Some(replica) = service.replicas.events.get(&group).cloned() else { return };
     loop {
         tokio::time::sleep(EVERY).await;
         if !leads(&service, group) {

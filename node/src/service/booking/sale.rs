@@ -8,6 +8,7 @@ use boxoffice_ledger::command::{EventStatus, SaleSummary};
 use boxoffice_ledger::ids::EventId;
 
 use crate::service::Service;
+use crate::service::shards::Figures;
 
 /// How long a page waits for another shard before it shows the catalog's copy.
 const HOLDER_TIME: Duration = Duration::from_secs(1);
@@ -25,25 +26,25 @@ impl Service {
 
     /// An event with its venue, performers and sale, as far as this node knows.
     pub fn event_view(&self, id: EventId) -> Option<EventView> {
-        let view = self.listing(&self.catalog.read(), id)?;
+        let view = self.listing(&self.replicas.catalog.read(), id)?;
         Some(EventView { sale: self.sale_view(id), ..view })
     }
 
     /// The sale of an event as far as this node knows, without its round.
     pub fn sale_view(&self, id: EventId) -> Option<SaleView> {
-        let (summary, index) = match self.events.get(&self.event_group(id)) {
+        let (summary, index) = match self.replicas.events.get(&self.event_group(id)) {
             Some(replica) => {
                 let ledger = replica.read();
                 (ledger.summary(id)?, replica.index())
             }
-            None => (self.catalog.read().summary(id)?.clone(), 0),
+            None => (self.replicas.catalog.read().summary(id)?.clone(), 0),
         };
         Some(self.sale_of(summary, index))
     }
 
     /// The sale of an event from a holder. If none responds, and the context allows it, this falls back to [`Service::sale_view`].
     pub async fn newest_sale(&self, cx: Context, id: EventId) -> BackendResult<Option<SaleView>> {
-        if self.catalog.read().event(id).is_none_or(|event| event.status == EventStatus::Draft) {
+        if self.replicas.catalog.read().event(id).is_none_or(|event| event.status == EventStatus::Draft) {
             return Ok(None);
         }
         let group = self.event_group(id);
@@ -61,9 +62,9 @@ impl Service {
 
     /// An event with its revenue and its open incidents.
     pub async fn with_figures(&self, cx: Context, id: EventId) -> BackendResult<Option<ManagedEvent>> {
-        let Some(view) = self.listing(&self.catalog.read(), id) else { return Ok(None) };
+        let Some(view) = self.listing(&self.replicas.catalog.read(), id) else { return Ok(None) };
         let figures = self.ask_event(Context { freshness: Freshness::Local, ..cx }, id).figures(id).await?;
-        let (summary, revenue, (failed_refunds, open_disputes)) = figures.value;
+        let Figures { summary, revenue, failed_refunds, open_disputes } = figures.value;
         let sale = summary.map(|summary| self.sale_of(summary, figures.revision.index));
         Ok(Some(ManagedEvent { view: EventView { sale, ..view }, revenue, failed_refunds, open_disputes }))
     }

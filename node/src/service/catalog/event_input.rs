@@ -65,7 +65,7 @@ impl Service {
         }
         for (at, performer) in performers.iter().enumerate() {
             if let PerformerRef::Id(id) = performer
-                && self.find(cx, &self.catalog, |catalog| catalog.performer(*id).map(drop)).await?.is_none()
+                && self.find(cx, &self.replicas.catalog, |catalog| catalog.performer(*id).map(drop)).await?.is_none()
             {
                 let detail = "this performer does not exist".into();
                 problems.push(Problem { pointer: format!("/performers/{at}"), code: "no_such_performer", detail });
@@ -109,7 +109,8 @@ impl Service {
             PerformerRef::Name(name) => name,
         };
         self.barrier(write.cx, CATALOG).await?;
-        if let Some(id) = self.current_names().performer(&of_person(&name), owner_of_new(write.caller), self.single_organiser) {
+        if let Some(id) = self.current_names().performer(&of_person(&name), owner_of_new(write.caller), self.accounts.is_single_organiser())
+        {
             return Ok(id);
         }
         let write = part_of(write, &format!("performer {name}"));

@@ -38,9 +38,9 @@ impl Events for Service {
     ) -> BackendResult<Read<Page<EventView>>> {
         let (revision, age_ms) = self.fresh(cx, CATALOG).await?;
         let after = cursor.map(parse_rank).transpose()?;
-        self.popular.update(|| self.catalog.read(), || self.feed.take_unranked());
+        self.catalog.popular.update(|| self.replicas.catalog.read(), || self.feed.take_unranked());
         let passes = |id| (!filter.on_sale || self.can_be_held(id)) && (!filter.sale_soon || self.is_scheduled(id));
-        let mut ranks = self.popular.page(filter, self.clock(), after, limit, passes);
+        let mut ranks = self.catalog.popular.page(filter, self.clock(), after, limit, passes);
         let more = ranks.len() > limit;
         ranks.truncate(limit);
         let next = if more { ranks.last().map(|(first, second, name, id)| format!("{first}.{second}.{id}.{name}")) } else { None };
@@ -51,7 +51,7 @@ impl Events for Service {
     }
 
     async fn event(&self, cx: Context, caller: Option<Caller>, id: EventId) -> BackendResult<Read<EventView>> {
-        let found = self.find(cx, &self.catalog, |catalog| self.listing(catalog, id)).await?;
+        let found = self.find(cx, &self.replicas.catalog, |catalog| self.listing(catalog, id)).await?;
         let may_see = |event: &Event| event.status != EventStatus::Draft || caller.is_some_and(|caller| self.may_manage(caller, event));
         let visible = found.filter(|found| may_see(&found.value.event)).ok_or(Failure::NotFound("event"))?;
         let sale = self.newest_sale(cx, id).await?;
@@ -81,7 +81,7 @@ impl Events for Service {
             Some((if is_past { !event.starts_at.0 } else { event.starts_at.0 }, event.id)).filter(|rank| fits && Some(*rank) > after)
         };
         let Read { value: mut ranks, revision, age_ms } =
-            self.read(cx, &self.catalog, |catalog| catalog.events().filter_map(rank).collect::<Vec<_>>()).await?;
+            self.read(cx, &self.replicas.catalog, |catalog| catalog.events().filter_map(rank).collect::<Vec<_>>()).await?;
         ranks.sort_unstable();
         let Page { items, next } = page_of(ranks, limit, |(rank, id)| format!("{rank}.{id}"));
         let items = try_join_all(items.into_iter().map(|(_, id)| self.with_figures(cx, id))).await?.into_iter().flatten().collect();
@@ -208,7 +208,7 @@ impl Service {
         let event = catalog.event(id)?;
         let venue = Arc::new(catalog.venue(event.venue)?.clone());
         let performers = event.performers.iter().filter_map(|id| catalog.performer(*id).cloned()).map(Arc::new).collect();
-        Some(EventView { sale: None, event: Arc::new(event.clone()), venue, performers, media_base: self.media.base() })
+        Some(EventView { sale: None, event: Arc::new(event.clone()), venue, performers, media_base: self.media.library().base() })
     }
 
     /// Waits until the event's group has the sale with its newest terms. False when the deadline comes first.
@@ -217,7 +217,7 @@ impl Service {
         let is_delivered = |event: &Event| event.provisioned && event.delivered_terms == event.terms.version;
         loop {
             let applied = group.applied();
-            if self.catalog.read().event(id).is_some_and(is_delivered) {
+            if self.replicas.catalog.read().event(id).is_some_and(is_delivered) {
                 return true;
             }
             if Instant::now() >= cx.deadline || group.wait_applied(applied + 1, cx.deadline.into()).await.is_err() {
@@ -248,7 +248,8 @@ impl Service {
     /// An event that the caller may manage.
     pub async fn own_event(&self, cx: Context, caller: Caller, id: EventId) -> BackendResult<Event> {
         check_role(caller, Role::Coordinator)?;
-        let event = self.find(cx, &self.catalog, |catalog| catalog.event(id).cloned()).await?.ok_or(Failure::NotFound("event"))?.value;
+        let event =
+            self.find(cx, &self.replicas.catalog, |catalog| catalog.event(id).cloned()).await?.ok_or(Failure::NotFound("event"))?.value;
         if self.may_manage(caller, &event) { Ok(event) } else { Err(Failure::NotFound("event")) }
     }
 
@@ -269,7 +270,7 @@ impl Service {
             self.refuse_if_new(cx, CATALOG, request, refusal).await?;
         }
         let is_unchanged = |old: &Event| old.provisioned && SaleTerms { version: old.terms.version, ..event.terms.clone() } == old.terms;
-        let must_wait = event.status == EventStatus::Published && !self.catalog.read().event(event.id).is_some_and(is_unchanged);
+        let must_wait = event.status == EventStatus::Published && !self.replicas.catalog.read().event(event.id).is_some_and(is_unchanged);
         let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::PutEvent { request, event }));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
         let id = EventId(self.wait_for_stored(cx, &applied).await?);

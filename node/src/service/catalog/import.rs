@@ -21,8 +21,9 @@ use boxoffice_ledger::outcome::{CatalogOutcome, Rejection};
 use futures::{StreamExt, TryStreamExt, stream};
 
 use super::events::check_role;
+use super::venues::chunks;
 use super::venues::owner_of_new;
-use crate::service::{Service, audited, chunks, refused};
+use crate::service::{Service, audited, refused};
 pub use names::Names;
 
 /// Concurrent commands.
@@ -64,9 +65,13 @@ impl Import<'_> {
         let places: BTreeMap<String, &ImportPlace> = items.iter().map(|item| (names::of_place(&item.place), &item.place)).collect();
         let owner = owner_of_new(self.caller);
         let (found, missing) = {
-            let mut names = self.service.names.lock();
-            names.refresh(&self.service.catalog.read());
-            split(places.into_iter().map(|(name, place)| (names.venue(&name, owner, self.service.single_organiser), name, place)))
+            let mut names = self.service.catalog.names.lock();
+            names.refresh(&self.service.replicas.catalog.read());
+            split(
+                places
+                    .into_iter()
+                    .map(|(name, place)| (names.venue(&name, owner, self.service.accounts.is_single_organiser()), name, place)),
+            )
         };
         tally.reused = found.len();
         let plans: BTreeSet<u32> = items.iter().map(|item| item.place.capacity).collect();
@@ -112,8 +117,11 @@ impl Import<'_> {
             items.iter().flat_map(|item| &item.performers).map(|performer| (names::of_person(&performer.0), performer)).collect();
         let owner = owner_of_new(self.caller);
         let (found, missing) = {
-            let names = self.service.names.lock();
-            split(all.into_iter().map(|(name, performer)| (names.performer(&name, owner, self.service.single_organiser), name, performer)))
+            let names = self.service.catalog.names.lock();
+            split(
+                all.into_iter()
+                    .map(|(name, performer)| (names.performer(&name, owner, self.service.accounts.is_single_organiser()), name, performer)),
+            )
         };
         tally.reused = found.len();
         let id = |name: &String| PerformerId::new(0, Slot::new(0), owned_hash("performer", name, owner));
@@ -141,9 +149,9 @@ impl Import<'_> {
             let entropy = hash("event", &[&owner.to_le_bytes(), key.as_bytes()]);
             EventId::new(0, Slot::new((entropy >> 112) as u16), entropy)
         });
-        let catalog = self.service.catalog.read();
+        let catalog = self.service.replicas.catalog.read();
         let is_managed = |id: &EventId| catalog.event(*id).is_some_and(|event| self.service.manages(self.caller, Some(event.owner)));
-        [own, shared].into_iter().find(is_managed).unwrap_or(if self.service.single_organiser { shared } else { own })
+        [own, shared].into_iter().find(is_managed).unwrap_or(if self.service.accounts.is_single_organiser() { shared } else { own })
     }
 
     async fn events(
@@ -156,7 +164,7 @@ impl Import<'_> {
         let mut outcomes: Vec<Option<ImportOutcome>> = vec![None; ids.len()];
         let mut commands = Vec::new();
         {
-            let catalog = self.service.catalog.read();
+            let catalog = self.service.replicas.catalog.read();
             for ((item, id), outcome) in items.into_iter().zip(&ids).zip(&mut outcomes) {
                 if catalog.event(*id).is_some() {
                     *outcome = Some(ImportOutcome::Existing(*id));
@@ -205,7 +213,7 @@ impl Import<'_> {
     /// Stores the seating plan of a venue without numbered seats, unless it exists.
     async fn plan(&mut self, capacity: u32) -> BackendResult<()> {
         let (hash, bytes) = hashed(&general_admission(capacity));
-        if self.service.catalog.read().plan(hash).is_none() {
+        if self.service.replicas.catalog.read().plan(hash).is_none() {
             for chunk in chunks(hash, &bytes) {
                 let applied = self.service.write::<CatalogLedger>(self.cx, CATALOG, &CatalogCommand::PlanChunk(chunk)).await?;
                 if let CatalogOutcome::Rejected(rejection) = applied.outcome {

@@ -2,7 +2,7 @@
 
 pub mod event_input;
 pub mod events;
-pub mod import;
+mod import;
 pub mod provisioning_worker;
 mod reads;
 mod search;
@@ -10,3 +10,27 @@ pub mod search_worker;
 pub mod summaries_worker;
 pub mod venues;
 pub mod views_worker;
+
+use parking_lot::Mutex;
+
+use crate::catalog::event_lists::Popular;
+use crate::catalog::search_index::SearchIndex;
+
+pub struct State {
+    /// Events in each order in which they are listed.
+    popular: Popular,
+    search: SearchIndex,
+    /// Names of venues and performers, for imports.
+    names: Mutex<import::Names>,
+}
+
+impl State {
+    pub fn new(index: boxoffice_search::Index) -> Self {
+        Self { popular: Popular::default(), search: SearchIndex::new(index), names: Mutex::default() }
+    }
+
+    /// For the readiness and the metrics of this node, which include the lag of the index.
+    pub fn search_index(&self) -> &SearchIndex {
+        &self.search
+    }
+}

@@ -12,8 +12,9 @@ use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::SaleState;
 use futures::{StreamExt, stream};
 
+use super::import::is_imported;
 use crate::service::workers::{PAUSE, context, leads_catalog, wait_for_work, write};
-use crate::service::{Service, is_imported, linearizable};
+use crate::service::{Service, linearizable};
 
 /// Events that are set up concurrently.
 const AT_ONCE: usize = 128;
@@ -44,7 +45,7 @@ pub async fn run(service: Arc<Service>) {
 /// The next published events that their groups do not have yet, or not with their newest terms. Imported ones come last, because no
 /// coordinator is waiting for them.
 fn waiting(service: &Service, after: Option<EventId>) -> Vec<Event> {
-    let catalog = service.catalog.read();
+    let catalog = service.replicas.catalog.read();
     let (imported, made): (Vec<EventId>, Vec<EventId>) = catalog.unprovisioned().partition(|id| is_imported(*id));
     let imported = imported.into_iter().filter(|id| after.is_none_or(|after| *id > after));
     let events = made.into_iter().chain(imported).filter_map(|id| catalog.event(id));
@@ -78,8 +79,8 @@ async fn summary(service: &Service, event: &Event) -> Result<Option<SaleSummary>
 
 async fn create_sale(service: &Service, event: &Event) -> Result<(), &'static str> {
     if !service.ask_event(linearizable(context()), event.id).plan_exists(event.plan).await.map_err(|_| NO_QUORUM)?.value {
-        let bytes = service.catalog.read().plan_bytes(event.plan).ok_or("the catalog does not have its plan")?;
-        for chunk in crate::service::chunks(event.plan, &bytes) {
+        let bytes = service.replicas.catalog.read().plan_bytes(event.plan).ok_or("the catalog does not have its plan")?;
+        for chunk in super::venues::chunks(event.plan, &bytes) {
             send(service, event, SeatCommand::PlanChunk(chunk)).await?;
         }
     }

@@ -43,7 +43,7 @@ impl Reads for Service {
 
     async fn availability(&self, cx: Context, events: &[EventId]) -> BackendResult<Vec<EventAvailability>> {
         let listed: Vec<(EventId, Currency)> = {
-            let catalog = self.catalog.read();
+            let catalog = self.replicas.catalog.read();
             let listed = events.iter().filter_map(|event| catalog.event(*event)).filter(|found| found.status != EventStatus::Draft);
             listed.map(|found| (found.id, found.terms.currency)).collect()
         };

@@ -32,7 +32,7 @@ impl Search for Service {
     ) -> BackendResult<Read<SearchResults>> {
         let (revision, age_ms) = self.fresh_index(cx).await?;
         let after = cursor.map(|text| text.parse::<search::Cursor>().map_err(|_| bad_cursor())).transpose()?;
-        let (index, on_sale, query) = (self.search.index.clone(), query.on_sale, index_query(query, self.clock()));
+        let (index, on_sale, query) = (self.catalog.search.index.clone(), query.on_sale, index_query(query, self.clock()));
         let hits = blocking(move || index.search(&query, limit, after)).await?;
         let found = hits.hits.iter().filter_map(|hit| self.found(EventId(hit.id)));
         // The index is not updated when a sale ends by time.
@@ -45,7 +45,7 @@ impl Search for Service {
 
     async fn suggest(&self, cx: Context, typed: &str, limit: usize) -> BackendResult<Read<Vec<Suggestion>>> {
         let (revision, age_ms) = self.fresh_index(cx).await?;
-        let (index, typed, now) = (self.search.index.clone(), typed.to_owned(), self.clock());
+        let (index, typed, now) = (self.catalog.search.index.clone(), typed.to_owned(), self.clock());
         let (found, _) = blocking(move || index.suggest(&typed, limit, now.0)).await?;
         let suggestion = |one: search::Suggestion| Suggestion {
             kind: Named(match one.kind {
@@ -77,12 +77,12 @@ impl Service {
                 wakers.indexer.notify_one();
             }
             let deadline = cx.deadline.min(Instant::now() + MIN_REVISION_WAIT);
-            if !self.search.wait_for(index, deadline).await {
+            if !self.catalog.search.wait_for(index, deadline).await {
                 return Err(Failure::Overloaded(AGAIN_MS));
             }
         }
-        let lag = self.search.lag(revision.index);
-        let index = self.search.indexed_upto().unwrap_or(0).min(revision.index);
+        let lag = self.catalog.search.lag(revision.index);
+        let index = self.catalog.search.indexed_upto().unwrap_or(0).min(revision.index);
         Ok((Revision { index, ..revision }, age_ms.saturating_add(u64::try_from(lag.as_millis()).unwrap_or(u64::MAX))))
     }
 
@@ -108,7 +108,7 @@ impl Service {
         let value = |(value, events): (String, u64)| {
             let venue = (facet == Facet::Venue).then(|| u128::from_str_radix(&value, 16).ok().map(VenueId)).flatten();
             let Some(venue) = venue else { return FacetValue { value, name: None, events } };
-            let name = self.catalog.read().venue(venue).map(|venue| venue.name.clone());
+            let name = self.replicas.catalog.read().venue(venue).map(|venue| venue.name.clone());
             FacetValue { value: venue.to_string(), name, events }
         };
         FacetCounts { facet: Named(facet), values: counts.values.into_iter().map(value).collect() }

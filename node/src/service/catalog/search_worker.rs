@@ -56,7 +56,7 @@ pub async fn run(service: Arc<Service>) {
     let Some(group) = service.groups.get(&CATALOG).cloned() else { return };
     let waker = || wait_for_work(service.feed.wakers(CATALOG).map(|wakers| &wakers.indexer));
     let started = Instant::now();
-    while group.applied() == 0 || (service.search.index.position() > Some(group.applied()) && started.elapsed() < CATCH_UP) {
+    while group.applied() == 0 || (service.catalog.search.index.position() > Some(group.applied()) && started.elapsed() < CATCH_UP) {
         waker().await;
     }
     let mut indexer =
@@ -71,7 +71,7 @@ pub async fn run(service: Arc<Service>) {
         match done {
             Ok(wrote) => {
                 (everything, indexer.failures) = (false, 0);
-                service.search.mark_caught_up(position, looked);
+                service.catalog.search.mark_caught_up(position, looked);
                 if wrote {
                     let took = looked.elapsed();
                     tokio::time::sleep((2 * took).clamp(COMMITS_APART, COMMITS_APART_MAX)).await;
@@ -96,7 +96,7 @@ impl Indexer {
             let touches = |event: &Event| {
                 changed.venues.contains(&event.venue) || event.performers.iter().any(|performer| changed.performers.contains(performer))
             };
-            events.extend(self.service.catalog.read().events().filter(|event| touches(event)).map(|event| event.id));
+            events.extend(self.service.replicas.catalog.read().events().filter(|event| touches(event)).map(|event| event.id));
         }
         let (mut upserts, mut deletes) = (Vec::new(), Vec::new());
         for id in events {
@@ -126,7 +126,7 @@ impl Indexer {
     /// Makes the index match the catalog, whatever its state. Returns whether anything was written.
     async fn compare(&mut self, position: u64) -> Result<bool, SearchError> {
         self.owed.clear();
-        let index = self.service.search.index.clone();
+        let index = self.service.catalog.search.index.clone();
         let is_stuck = self.failures > 0 && self.failures.is_multiple_of(FAILURES_MAX);
         if index.needs_rebuild() || index.position() > Some(position) || is_stuck {
             return self.build(position).await;
@@ -168,7 +168,7 @@ impl Indexer {
             let events = documents(&service).inspect(|event| {
                 told.insert(event.id, event.fingerprints());
             });
-            service.search.index.replace(events, position)?;
+            service.catalog.search.index.replace(events, position)?;
             Ok(told)
         });
         self.told = joined(built).await?;
@@ -176,7 +176,7 @@ impl Indexer {
     }
 
     async fn write(&mut self, upserts: Vec<EventDoc>, deletes: Vec<u128>, position: u64) -> Result<(), SearchError> {
-        let index = self.service.search.index.clone();
+        let index = self.service.catalog.search.index.clone();
         let prints: Vec<(u128, Fingerprints)> = upserts.iter().map(|event| (event.id, event.fingerprints())).collect();
         let gone = deletes.clone();
         let written = tokio::task::spawn_blocking(move || {
@@ -207,7 +207,7 @@ fn documents(service: &Service) -> impl Iterator<Item = EventDoc> + '_ {
     let mut last = None;
     std::iter::from_fn(move || {
         let ids: Vec<EventId> = {
-            let catalog = service.catalog.read();
+            let catalog = service.replicas.catalog.read();
             match last {
                 None => catalog.events().take(LOOK_EVENTS).map(|event| event.id).collect(),
                 Some(last) => catalog.events_after(last).take(LOOK_EVENTS).map(|event| event.id).collect(),
@@ -227,7 +227,7 @@ fn document(service: &Service, id: EventId) -> Option<EventDoc> {
         SaleStage::Scheduled => sale.until.map(|at| at.0),
         _ => None,
     });
-    let catalog = service.catalog.read();
+    let catalog = service.replicas.catalog.read();
     let event = catalog.event(id).filter(|event| event.status == EventStatus::Published)?;
     Some(EventDoc { on_sale_from_us, ..describe(&catalog, event) })
 }

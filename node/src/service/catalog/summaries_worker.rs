@@ -30,7 +30,7 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
             led = false;
             continue;
         }
-        let Some(replica) = service.events.get(&group) else { return };
+        let Some(replica) = service.replicas.events.get(&group) else { return };
         if !led {
             // It is unknown what the previous leader has not sent yet, so send everything once.
             owed.extend(replica.read().events().map(|sale| sale.id()));

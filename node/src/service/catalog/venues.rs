@@ -18,10 +18,11 @@ use boxoffice_ledger::outcome::CatalogOutcome;
 use parking_lot::MutexGuard;
 
 use super::events::{bad_cursor, check_role, invalid};
+use super::import::Names;
 use super::import::names::place;
 use crate::mail::templates;
 use crate::new_id;
-use crate::service::{Applied, Names, Service, audited, refused};
+use crate::service::{Applied, Service, audited, refused};
 
 /// The slot in the ids of venues and performers, which are all in the catalog.
 const CATALOG_SLOT: Slot = Slot::new(0);
@@ -33,7 +34,7 @@ impl Catalog for Service {
     }
 
     async fn layout(&self, cx: Context, hash: PlanHash) -> BackendResult<Arc<Plan>> {
-        let found = self.find(cx, &self.catalog, |catalog| catalog.plan(hash).map(|index| Arc::clone(index.plan()))).await?;
+        let found = self.find(cx, &self.replicas.catalog, |catalog| catalog.plan(hash).map(|index| Arc::clone(index.plan()))).await?;
         found.map(|found| found.value).ok_or(Failure::NotFound("layout"))
     }
 
@@ -43,12 +44,12 @@ impl Catalog for Service {
             let rest = catalog.venues().skip_while(|venue| after.is_some_and(|after| venue.id <= after));
             rest.take(limit + 1).cloned().map(Arc::new).collect::<Vec<_>>()
         };
-        let venues = self.read(cx, &self.catalog, rest).await?;
+        let venues = self.read(cx, &self.replicas.catalog, rest).await?;
         Ok(venues.map(|venues| page_of(venues, limit, |venue| venue.id.to_string())))
     }
 
     async fn venue(&self, cx: Context, id: VenueId) -> BackendResult<Read<Arc<Venue>>> {
-        let found = self.find(cx, &self.catalog, |catalog| catalog.venue(id).cloned().map(Arc::new)).await?;
+        let found = self.find(cx, &self.replicas.catalog, |catalog| catalog.venue(id).cloned().map(Arc::new)).await?;
         found.ok_or(Failure::NotFound("venue"))
     }
 
@@ -81,7 +82,7 @@ impl Catalog for Service {
         let from = self.account_now(cx, caller.user).await?;
         let from = from.as_ref().map_or("The cluster's staff", |account| &account.email);
         let message = templates::correction(owner.email.to_string(), &venue.name, from, &text);
-        self.mailer.send(message).await.map_err(|_| Failure::Overloaded(5000))
+        self.mail.send(message).await.map_err(|_| Failure::Overloaded(5000))
     }
 
     /// Writes the chunks of the plan first, then the venue with the plan's hash.
@@ -99,7 +100,7 @@ impl Catalog for Service {
             return Err(invalid("", "plan_too_large", "the plan is larger than 16 MiB when encoded"));
         }
         let hash = PlanHash(*blake3::hash(&bytes).as_bytes());
-        if self.catalog.read().plan(hash).is_none() {
+        if self.replicas.catalog.read().plan(hash).is_none() {
             for chunk in chunks(hash, &bytes) {
                 let applied = self.write::<CatalogLedger>(cx, CATALOG, &CatalogCommand::PlanChunk(chunk)).await?;
                 if let CatalogOutcome::Rejected(rejection) = applied.outcome {
@@ -113,9 +114,9 @@ impl Catalog for Service {
     async fn find_venue(&self, cx: Context, caller: Caller, name: &str, city: &str) -> BackendResult<Option<Arc<Venue>>> {
         self.fresh(cx, CATALOG).await?;
         let wanted = place(name, city);
-        let id = self.current_names().venue(&wanted, owner_of_new(caller), self.single_organiser);
+        let id = self.current_names().venue(&wanted, owner_of_new(caller), self.accounts.is_single_organiser());
         // The index keeps former names.
-        let venue = id.and_then(|id| self.catalog.read().venue(id).cloned());
+        let venue = id.and_then(|id| self.replicas.catalog.read().venue(id).cloned());
         Ok(venue.filter(|venue| place(&venue.name, &venue.city) == wanted).map(Arc::new))
     }
 
@@ -125,12 +126,12 @@ impl Catalog for Service {
             let rest = catalog.performers().skip_while(|one| after.is_some_and(|after| one.id <= after));
             rest.take(limit + 1).cloned().map(Arc::new).collect::<Vec<_>>()
         };
-        let performers = self.read(cx, &self.catalog, rest).await?;
+        let performers = self.read(cx, &self.replicas.catalog, rest).await?;
         Ok(performers.map(|performers| page_of(performers, limit, |performer| performer.id.to_string())))
     }
 
     async fn performer(&self, cx: Context, id: PerformerId) -> BackendResult<Read<Arc<Performer>>> {
-        let found = self.find(cx, &self.catalog, |catalog| catalog.performer(id).cloned().map(Arc::new)).await?;
+        let found = self.find(cx, &self.replicas.catalog, |catalog| catalog.performer(id).cloned().map(Arc::new)).await?;
         found.ok_or(Failure::NotFound("performer"))
     }
 
@@ -165,7 +166,7 @@ impl Catalog for Service {
         let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::PutPerformer { request, performer }));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
         let id = PerformerId(self.wait_for_stored(cx, &applied).await?);
-        let performer = self.catalog.read().performer(id).cloned().map(Arc::new).ok_or(Failure::Unknown)?;
+        let performer = self.replicas.catalog.read().performer(id).cloned().map(Arc::new).ok_or(Failure::Unknown)?;
         Ok(applied.written(performer))
     }
 }
@@ -173,8 +174,8 @@ impl Catalog for Service {
 impl Service {
     /// The names of all venues and performers that this node knows.
     pub(super) fn current_names(&self) -> MutexGuard<'_, Names> {
-        let mut names = self.names.lock();
-        names.refresh(&self.catalog.read());
+        let mut names = self.catalog.names.lock();
+        names.refresh(&self.replicas.catalog.read());
         names
     }
 
@@ -198,7 +199,7 @@ impl Service {
         let now = self.clock();
         let is_others =
             |event: &Event| !self.manages(caller, Some(event.owner)) && event.status == EventStatus::Published && event.over_at() > now;
-        if self.catalog.read().events().any(|event| shows(event) && is_others(event)) {
+        if self.replicas.catalog.read().events().any(|event| shows(event) && is_others(event)) {
             return Err(Failure::Forbidden("events of other organisers use this: ask an operator to change it"));
         }
         Ok(())
@@ -209,7 +210,7 @@ impl Service {
         let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::PutVenue { request, venue }));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
         let id = VenueId(self.wait_for_stored(cx, &applied).await?);
-        let venue = self.catalog.read().venue(id).cloned().map(Arc::new).ok_or(Failure::Unknown)?;
+        let venue = self.replicas.catalog.read().venue(id).cloned().map(Arc::new).ok_or(Failure::Unknown)?;
         Ok(applied.written(venue))
     }
 

@@ -31,7 +31,7 @@ pub async fn run(service: Arc<Service>) {
 fn new_visitors(service: &Service) -> Vec<EventViews> {
     let (mut lines, now) = (service.feed.take_views(), service.clock());
     for line in &mut lines {
-        if let Some(counted) = service.catalog.read().visitors(line.event, now) {
+        if let Some(counted) = service.replicas.catalog.read().visitors(line.event, now) {
             line.visitors.retain(|&mark| counted.is_new(mark));
         }
     }

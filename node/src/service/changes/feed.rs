@@ -123,7 +123,7 @@ impl Service {
     }
 
     /// Reads a group's changes after a position, until `limit` of them match or there are no more.
-    pub async fn read_batch(
+    pub(super) async fn read_batch(
         &self,
         cx: Context,
         after: ChangeId,
@@ -180,7 +180,7 @@ impl Service {
 
     /// The currency of an event's sale, which never changes.
     async fn currency_of(&self, cx: Context, event: EventId) -> BackendResult<Option<Currency>> {
-        let found = self.find(cx, &self.catalog, |catalog| catalog.event(event).map(|event| event.terms.currency)).await?;
+        let found = self.find(cx, &self.replicas.catalog, |catalog| catalog.event(event).map(|event| event.terms.currency)).await?;
         Ok(found.map(|found| found.value))
     }
 
@@ -189,10 +189,10 @@ impl Service {
         let Some(user) = scope.owner else { return Ok(true) };
         let reader = Caller { user, role: Role::Coordinator };
         let look = |catalog: &CatalogLedger| catalog.event(event).map(|event| event.owner);
-        if let Some(known) = look(&self.catalog.read()) {
+        if let Some(known) = look(&self.replicas.catalog.read()) {
             return Ok(self.manages(reader, Some(known)));
         }
-        let found = self.find(cx, &self.catalog, look).await?;
+        let found = self.find(cx, &self.replicas.catalog, look).await?;
         Ok(found.is_some_and(|found| self.manages(reader, Some(found.value))))
     }
 }

@@ -61,7 +61,7 @@ impl WebhookAdmin for Service {
         let look = |catalog: &CatalogLedger| {
             catalog.webhooks().all().filter(|hook| may_use(hook, caller)).map(|hook| view(catalog, hook)).collect()
         };
-        let Read::<Vec<WebhookView>> { value, revision, age_ms } = self.read(cx, &self.catalog, look).await?;
+        let Read::<Vec<WebhookView>> { value, revision, age_ms } = self.read(cx, &self.replicas.catalog, look).await?;
         let value = futures::future::try_join_all(value.into_iter().map(|hook| self.effective_webhook(cx, hook))).await?;
         Ok(Read { value, revision, age_ms })
     }
@@ -72,7 +72,7 @@ impl WebhookAdmin for Service {
             let hook = catalog.webhooks().get(id).filter(|hook| may_use(hook, caller))?;
             Some(view(catalog, hook))
         };
-        let hook = self.find(cx, &self.catalog, look).await?.ok_or(Failure::NotFound("webhook"))?;
+        let hook = self.find(cx, &self.replicas.catalog, look).await?.ok_or(Failure::NotFound("webhook"))?;
         Ok(Read { value: self.effective_webhook(cx, hook.value).await?, ..hook })
     }
 
@@ -126,7 +126,7 @@ impl WebhookAdmin for Service {
 
     async fn deliveries(&self, cx: Context, caller: Caller, id: WebhookId) -> BackendResult<Read<Vec<DeliveryView>>> {
         let found = self.webhook(cx, caller, id).await?;
-        let catalog = self.catalog.read();
+        let catalog = self.replicas.catalog.read();
         let mut all = Vec::new();
         for cursor in catalog.webhooks().cursors(id) {
             let waits = |error: &str| (!error.is_empty() && cursor.failures > 0 && found.value.webhook.active).then_some(cursor.next_try);
@@ -139,15 +139,15 @@ impl WebhookAdmin for Service {
 
 impl Service {
     /// Sends a message to a webhook, signed with its current secrets.
-    pub async fn call_webhook(&self, webhook: &Webhook, id: &str, body: Vec<u8>) -> Sent {
+    pub(super) async fn call_webhook(&self, webhook: &Webhook, id: &str, body: Vec<u8>) -> Sent {
         let now = self.clock();
         let at_s = now.as_millis() / 1000;
-        let signature = sign(&self.secrets.current(webhook, now), id, at_s, &body);
-        self.webhook_sender.send(&webhook.url, id, at_s, &signature, body).await
+        let signature = sign(&self.changes.secrets.current(webhook, now), id, at_s, &body);
+        self.changes.sender.send(&webhook.url, id, at_s, &signature, body).await
     }
 
     /// Whether a webhook may still be called; see [`allows_calls`].
-    pub async fn may_call(&self, cx: Context, webhook: &Webhook) -> BackendResult<bool> {
+    pub(super) async fn may_call(&self, cx: Context, webhook: &Webhook) -> BackendResult<bool> {
         let (owner, _) = self.ask_user(Context { freshness: Freshness::Local, ..cx }, webhook.owner).account(webhook.owner).await?.value;
         Ok(allows_calls(owner.as_ref(), webhook))
     }
@@ -167,7 +167,7 @@ impl Service {
     }
 
     fn check_url(&self, url: &str) -> BackendResult<()> {
-        check_url(url, self.webhook_sender.allows_private()).map(drop).map_err(|why| invalid("/url", "invalid", why))
+        check_url(url, self.changes.sender.allows_private()).map(drop).map_err(|why| invalid("/url", "invalid", why))
     }
 
     /// A webhook that the caller may manage, confirmed by a quorum.
@@ -207,9 +207,9 @@ impl Service {
         let CatalogOutcome::Stored { id, .. } = applied.outcome else { return Err(Failure::Unknown) };
         let fresh = Context { freshness: Freshness::AtLeast(applied.revision), ..cx };
         self.fresh(fresh, CATALOG).await.map_err(|_| Failure::Unknown)?;
-        let catalog = self.catalog.read();
+        let catalog = self.replicas.catalog.read();
         let hook = catalog.webhooks().get(WebhookId(id)).ok_or(Failure::NotFound("webhook"))?;
-        let secret = shows.then(|| self.secrets.text(hook.id, hook.secret_epoch));
+        let secret = shows.then(|| self.changes.secrets.text(hook.id, hook.secret_epoch));
         Ok(applied.written(WebhookView { secret, ..view(&catalog, hook) }))
     }
 

@@ -21,11 +21,12 @@ use futures::StreamExt;
 use parking_lot::Mutex;
 use tokio::task::JoinHandle;
 
+use super::webhooks::scope_of;
 use crate::changes::journal::Gone;
 use crate::changes::webhooks::Sent;
 use crate::new_id;
+use crate::service::Service;
 use crate::service::workers::{PAUSE, context, leads, write};
-use crate::service::{Service, scope_of};
 
 /// Pause between rounds, so that changes gather.
 const REST: Duration = Duration::from_millis(20);
@@ -67,7 +68,7 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
 
 /// The active webhooks whose next try is due, with their cursors.
 fn due(service: &Service, group: GroupId) -> Vec<(Arc<Webhook>, Arc<WebhookCursor>)> {
-    let (catalog, now) = (service.catalog.read(), service.clock());
+    let (catalog, now) = (service.replicas.catalog.read(), service.clock());
     let hooks = catalog.webhooks();
     let cursor = |hook: &Arc<Webhook>| Some((Arc::clone(hook), Arc::clone(hooks.cursor(hook.id, group.0)?)));
     hooks.all().filter(|hook| hook.active).filter_map(cursor).filter(|(_, cursor)| is_due(cursor.next_try, now)).collect()

@@ -26,7 +26,7 @@ impl Service {
     /// Asks all members at once. Members and backups are those of this node's catalog, however old it is.
     pub(super) async fn survey_cluster(&self) -> BackendResult<ClusterStatus> {
         self.check_bootstrapped().map_err(Failure::NotReady)?;
-        let members: Vec<_> = self.catalog.read().members().present().cloned().collect();
+        let members: Vec<_> = self.replicas.catalog.read().members().present().cloned().collect();
         let reports = join_all(members.iter().map(|member| self.report_of(NodeId(member.node)))).await;
         let groups = GroupHealth::of_nodes(
             self.counts,
@@ -34,7 +34,7 @@ impl Service {
         );
         let backup = Backups::backups(self, context_of_system()).await?.value;
         Ok(ClusterStatus {
-            cluster: self.cluster.0.clone(),
+            cluster: self.cluster.name.0.clone(),
             node: self.node.0,
             verdict: Named(self.verdict(&groups)),
             nodes: members.iter().zip(reports).map(|(member, report)| node_health(member, report)).collect(),
@@ -61,7 +61,7 @@ impl Service {
             with_quorum if with_quorum < groups.len() => Verdict::PartialQuorum,
             _ if self.raft.status().groups.iter().any(|group| !group.has_room) => Verdict::DisksFull,
             _ if self.check_open().is_err() => Verdict::Restoring,
-            _ if !self.provider.takes_payments() => Verdict::NoPaymentProvider,
+            _ if !self.payments.takes_payments() => Verdict::NoPaymentProvider,
             _ => Verdict::BookingsWork,
         }
     }
@@ -72,7 +72,7 @@ impl Service {
 impl Blobs for Service {
     async fn read(&self, name: BlobHash, offset: u64, bytes_max: u32) -> Option<Piece> {
         if name != REPORT {
-            return self.shared_files.read(name, offset, bytes_max).await;
+            return self.cluster.shared_files.read(name, offset, bytes_max).await;
         }
         // The report changes all the time, so it cannot be read in pieces. It is far smaller than one.
         let report = self.own_report().encode();
@@ -80,7 +80,7 @@ impl Blobs for Service {
     }
 
     async fn keep(&self, from: NodeId, name: BlobHash) -> bool {
-        self.shared_files.keep(from, name).await
+        self.cluster.shared_files.keep(from, name).await
     }
 }
 

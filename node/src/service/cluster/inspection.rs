@@ -60,7 +60,7 @@ type CheckResult = (Timestamp, u128, Vec<Finding>);
 
 impl Service {
     async fn check_catalog(&self) -> BackendResult<CheckResult> {
-        let catalog = self.catalog.read().clone();
+        let catalog = self.replicas.catalog.read().clone();
         let own = move || {
             ((catalog.at(), catalog.digest().0, vec![check::records(&catalog)]), check::provisioned_events(&catalog).collect::<Vec<_>>())
         };
@@ -81,7 +81,7 @@ impl Service {
     }
 
     async fn check_accounts(&self, group: GroupId) -> BackendResult<CheckResult> {
-        let (accounts, counts) = (self.accounts(group)?.read().clone(), self.counts);
+        let (accounts, counts) = (self.account_ledger(group)?.read().clone(), self.counts);
         let own = move || {
             let records = by_group(check::shown(&accounts), |(event, _)| counts.of_event_slot(event.slot().number()));
             let records = records.into_iter().map(|(group, records)| (group, records.into_iter().map(|(_, record)| record).collect()));

@@ -10,11 +10,11 @@ use crate::service::Service;
 
 impl Service {
     /// The feature level of a group. It is committed and never falls, so every member supports what it allows.
-    pub fn level(&self, group: GroupId) -> Level {
+    pub(super) fn level(&self, group: GroupId) -> Level {
         let level = match self.counts.kind(group) {
-            Some(GroupKind::Catalog) => Some(self.catalog.read().level()),
-            Some(GroupKind::Events) => self.events.get(&group).map(|replica| replica.read().level()),
-            Some(GroupKind::Users) => self.users.get(&group).map(|replica| replica.read().level()),
+            Some(GroupKind::Catalog) => Some(self.replicas.catalog.read().level()),
+            Some(GroupKind::Events) => self.replicas.events.get(&group).map(|replica| replica.read().level()),
+            Some(GroupKind::Users) => self.replicas.users.get(&group).map(|replica| replica.read().level()),
             None => None,
         };
         level.unwrap_or_default()

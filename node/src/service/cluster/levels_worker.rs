@@ -35,7 +35,7 @@ pub async fn run(service: Arc<Service>) {
 /// On the leader of the catalog: records which levels the nodes support, and raises the cluster's level to the highest common one.
 async fn lead(service: &Service) -> BackendResult<()> {
     let (heard, now) = (service.raft.status().levels, service.level(CATALOG));
-    let members = service.catalog.read().members().clone();
+    let members = service.replicas.catalog.read().members().clone();
     let mut common = Level::newest();
     for member in members.present() {
         // A node below the cluster's level is refused by the others, so its level is not recorded.

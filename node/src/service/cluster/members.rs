@@ -40,13 +40,13 @@ impl Membership for Service {
             BootstrapError::Unavailable(why) => Failure::NotReady(why),
         })?;
         tracing::info!(%cluster_id, user = %caller.user, "created a new cluster");
-        Ok(Bootstrapped { cluster: self.cluster.0.clone(), cluster_id: cluster_id.to_string() })
+        Ok(Bootstrapped { cluster: self.cluster.name.0.clone(), cluster_id: cluster_id.to_string() })
     }
 
     async fn members(&self, cx: Context) -> BackendResult<Read<Vec<MemberView>>> {
         self.check_bootstrapped().map_err(Failure::NotReady)?;
         let (members, groups) =
-            (self.read(cx, &self.catalog, |catalog| catalog.members().clone()).await?, self.members_of_groups(cx).await);
+            (self.read(cx, &self.replicas.catalog, |catalog| catalog.members().clone()).await?, self.members_of_groups(cx).await);
         let reachable = self.raft.status().reachable;
         Ok(members.map(|members| {
             members.all().map(|member| self.member_view(&groups, reachable.contains(&NodeId(member.node)), member)).collect()
@@ -70,7 +70,7 @@ impl Membership for Service {
         let token = self.credentials.of_request(Kind::Join, Named { user: caller.user, object: 0 }, request);
         let command = MemberCommand::Invite { request, peer, http, token: self.credentials.hash(&token), ttl, shard: shard.into() };
         let (node, applied) = self.change_registry(cx, Some(caller), command).await?;
-        let invitation = self.catalog.read().members().get(node).and_then(|member| member.invitation.clone());
+        let invitation = self.replicas.catalog.read().members().get(node).and_then(|member| member.invitation.clone());
         // When the request is repeated after the node has joined, the invitation no longer exists.
         let expires_at = invitation.map_or(Timestamp(0), |invitation| invitation.expires_at);
         Ok(applied.written(Invited { node, token, expires_at: Rfc3339(expires_at) }))
@@ -81,7 +81,7 @@ impl Membership for Service {
         let token = self.credentials.hash(token);
         self.fresh(Context { freshness: Freshness::Linearizable, ..cx }, CATALOG).await?;
         let is_theirs = |member: &Member| member.invitation.as_ref().is_some_and(|invitation| invitation.token == token);
-        let invited = self.catalog.read().members().all().find(|member| is_theirs(member)).map(|member| member.node);
+        let invited = self.replicas.catalog.read().members().all().find(|member| is_theirs(member)).map(|member| member.node);
         if let Some(invited) = invited.filter(|invited| *invited != node) {
             return Err(invalid("/node", "invalid", &format!("this token is for node {invited}")));
         }
@@ -90,10 +90,10 @@ impl Membership for Service {
             Err(Failure::Rejected(Rejection::NotFound { .. }, _)) => return Err(Failure::LinkOver),
             reply => reply?,
         };
-        let book = book(&self.catalog.read()).ok_or(Failure::Unknown)?;
+        let book = book(&self.replicas.catalog.read()).ok_or(Failure::Unknown)?;
         tracing::info!(node, "node joining");
         Ok(applied.written(Joined {
-            cluster: self.cluster.0.clone(),
+            cluster: self.cluster.name.0.clone(),
             cluster_id: self.cluster_id().ok_or(Failure::Unknown)?.to_string(),
             node,
             event_groups: self.counts.events,
@@ -124,7 +124,7 @@ impl Membership for Service {
         let WriteContext { cx, caller, request } = write;
         check_role(caller, Role::Admin)?;
         self.fresh(Context { freshness: Freshness::Linearizable, ..cx }, CATALOG).await?;
-        let known = self.catalog.read().members().get(node).map(|member| member.state);
+        let known = self.replicas.catalog.read().members().get(node).map(|member| member.state);
         // A request to remove a removed node may be a retry, which gets the first reply.
         if known.is_some_and(|state| !matches!(state, MemberState::Removed | MemberState::Invited)) {
             self.check_removable(cx, node).await?;
@@ -137,7 +137,7 @@ impl Membership for Service {
         self.fresh(cx, CATALOG).await?;
         self.counts.kind(GroupId(group)).ok_or(Failure::NotFound("group"))?;
         let handle = self.group(GroupId(group))?;
-        if !self.catalog.read().members().present().any(|member| member.node == node) {
+        if !self.replicas.catalog.read().members().present().any(|member| member.node == node) {
             return Err(Failure::NotFound("member"));
         }
         handle.hand_over(NodeId(node), true).await.map_err(|error| membership_failure(handle, error))
@@ -197,7 +197,7 @@ impl Service {
             leads: count(&|group| group.leader == Some(node)),
             votes: count(&|group| group.voters.contains(&node)),
             learns: count(&|group| group.learners.contains(&node)),
-            note: self.settling.lock().clone().filter(|_| unsettled),
+            note: self.cluster.settling.lock().clone().filter(|_| unsettled),
         }
     }
 
@@ -226,7 +226,7 @@ impl Service {
 
     async fn moved_member(&self, cx: Context, caller: Caller, command: MemberCommand) -> BackendResult<Written<MemberView>> {
         let (node, applied) = self.change_registry(cx, Some(caller), command).await?;
-        let member = self.catalog.read().members().get(node).cloned().ok_or(Failure::Unknown)?;
+        let member = self.replicas.catalog.read().members().get(node).cloned().ok_or(Failure::Unknown)?;
         let has_responded = self.raft.status().reachable.contains(&NodeId(node));
         Ok(applied.written(self.member_view(&self.members_of_groups(cx).await, has_responded, &member)))
     }
@@ -235,7 +235,7 @@ impl Service {
     /// its future ones.
     async fn check_removable(&self, cx: Context, node: u64) -> BackendResult<()> {
         let groups = self.members_of_groups(cx).await;
-        let members = self.catalog.read().members().clone();
+        let members = self.replicas.catalog.read().members().clone();
         let reachable = self.raft.status().reachable;
         let is_there = |voter: &NodeId| *voter == self.node || reachable.contains(voter);
         let refuse = |detail| Err(wrong_state(self.groups.get(&CATALOG), detail));

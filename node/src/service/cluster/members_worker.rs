@@ -38,12 +38,12 @@ pub async fn run(service: Arc<Service>) {
     loop {
         tokio::time::sleep(PAUSE).await;
         if !leads_catalog(&service) {
-            *service.settling.lock() = None;
+            *service.cluster.settling.lock() = None;
             (new_replicas, idle) = Default::default();
             continue;
         }
         register_founders(&service).await;
-        let members = service.catalog.read().members().clone();
+        let members = service.replicas.catalog.read().members().clone();
         if idle.0 == members.revision() && idle.1 > 0 {
             idle.1 -= 1;
             continue;
@@ -63,7 +63,7 @@ pub async fn run(service: Arc<Service>) {
                 tracing::info!(%node, "node has replicas of all its groups and is now a voter");
             }
         }
-        *service.settling.lock() = note;
+        *service.cluster.settling.lock() = note;
     }
 }
 
@@ -74,8 +74,8 @@ async fn record(service: &Service, command: MemberCommand) -> bool {
 
 /// Registers the founders, once.
 async fn register_founders(service: &Service) {
-    if service.catalog.read().members().is_empty() && !service.founders.is_empty() {
-        record(service, MemberCommand::Found(service.founders.clone())).await;
+    if service.replicas.catalog.read().members().is_empty() && !service.cluster.founders.is_empty() {
+        record(service, MemberCommand::Found(service.cluster.founders.clone())).await;
     }
 }
 
@@ -119,7 +119,7 @@ async fn converge(service: &Service, group: GroupId, later: &BTreeSet<NodeId>, n
         // the step that has set them, even if another node leads the catalog by now.
         let known = service.ask(context(), group).members().await.map_err(no_holder)?.value;
         service.barrier(context(), CATALOG).await.map_err(|_| "the catalog has no quorum")?;
-        let (voters, mut members) = target_members(service.catalog.read().members(), group).ok_or("it has no active node")?;
+        let (voters, mut members) = target_members(service.replicas.catalog.read().members(), group).ok_or("it has no active node")?;
         members.retain(|node| voters.contains(node) || !later.contains(node) || has_member(&known, node.0));
         let [voters, members] = [voters, members].map(|nodes| nodes.into_iter().map(|node| node.0).collect::<Vec<_>>());
         if step == 0 && !needs_proof && is_as_wanted(&known, &voters, &members) {

@@ -49,7 +49,7 @@ const GROUP_COUNTERS: [(&str, &str, Count); 5] = [
 
 impl Service {
     /// All metrics.
-    pub fn measures(&self) -> Vec<Measure> {
+    pub(super) fn measures(&self) -> Vec<Measure> {
         let status = self.raft.status();
         let mut all = of_groups(&status.groups);
         all.extend(of_log(&status));
@@ -99,9 +99,9 @@ impl Service {
                 forgotten.push(Sample { labels, value: requests.forgotten_early(kind) });
             }
         };
-        add(CATALOG, self.catalog.read().requests());
-        self.events.iter().for_each(|(group, replica)| add(*group, replica.read().requests()));
-        self.users.iter().for_each(|(group, replica)| add(*group, replica.read().requests()));
+        add(CATALOG, self.replicas.catalog.read().requests());
+        self.replicas.events.iter().for_each(|(group, replica)| add(*group, replica.read().requests()));
+        self.replicas.users.iter().for_each(|(group, replica)| add(*group, replica.read().requests()));
         vec![
             Measure::gauges("remembered_requests", "Requests whose first answer is stored for retries", remembered),
             Measure::counters(
@@ -125,13 +125,14 @@ impl Service {
     }
 
     /// The catalog's last log entry that this node has applied.
-    pub fn applied_of_catalog(&self) -> u64 {
+    pub(super) fn applied_of_catalog(&self) -> u64 {
         self.groups.get(&CATALOG).map_or(0, |catalog| catalog.applied())
     }
 
     fn of_certificates(&self) -> Measure {
         let now = boxoffice_tls::now_s();
         let left = self
+            .cluster
             .certificates
             .current()
             .into_iter()
@@ -140,14 +141,14 @@ impl Service {
     }
 
     fn of_workers(&self) -> Vec<Measure> {
-        let waiting = self.events.iter().map(|(group, replica)| Sample {
+        let waiting = self.replicas.events.iter().map(|(group, replica)| Sample {
             labels: vec![("group", group.0.to_string())],
             value: replica.read().outbox().waiting() as f64,
         });
-        let late = self.events.keys().filter_map(|group| Some((group, self.feed.wakers(*group)?.outbox_age_s()?)));
+        let late = self.replicas.events.keys().filter_map(|group| Some((group, self.feed.wakers(*group)?.outbox_age_s()?)));
         let late = late.map(|(group, age_s)| Sample { labels: vec![("group", group.0.to_string())], value: age_s });
         let applied = self.applied_of_catalog();
-        let lag = applied.saturating_sub(self.search.indexed_upto().unwrap_or(0));
+        let lag = applied.saturating_sub(self.catalog.search_index().indexed_upto().unwrap_or(0));
         vec![
             Measure::gauges("outbox_waiting_records", "Records waiting for delivery to users' groups", waiting.collect()),
             Measure::gauges("outbox_age_seconds", "Time since the outbox was last empty, on the group's leader", late.collect()),
@@ -155,7 +156,7 @@ impl Service {
             Measure::gauge(
                 "search_lag_seconds",
                 "Time since the search index last reflected the whole catalog",
-                self.search.lag(applied).as_secs_f64(),
+                self.catalog.search_index().lag(applied).as_secs_f64(),
             ),
         ]
     }

@@ -11,3 +11,38 @@ mod new_replicas;
 pub mod readiness;
 pub mod registry;
 mod status;
+
+use std::sync::Arc;
+
+use boxoffice_cluster_config::ids::ClusterName;
+use boxoffice_ledger::model::members::Founder;
+use parking_lot::Mutex;
+
+use crate::cluster::certificates::Certificates;
+use crate::queue::join_list::SharedFiles;
+
+pub struct State {
+    name: ClusterName,
+    /// Empty on a node that joined later.
+    founders: Vec<Founder>,
+    certificates: Arc<Certificates>,
+    /// The files that other nodes request.
+    shared_files: SharedFiles,
+    /// What the current membership change waits for, on the leader of the catalog.
+    settling: Mutex<Option<String>>,
+}
+
+impl State {
+    pub fn new(name: ClusterName, founders: Vec<Founder>, certificates: Arc<Certificates>, shared_files: SharedFiles) -> Self {
+        Self { name, founders, certificates, shared_files, settling: Mutex::default() }
+    }
+
+    pub fn name(&self) -> &ClusterName {
+        &self.name
+    }
+
+    /// False on a node that joined later.
+    pub fn is_founder(&self) -> bool {
+        !self.founders.is_empty()
+    }
+}

@@ -31,25 +31,25 @@ impl Service {
     ///
     /// # Errors
     /// When it should not. The error is the reason.
-    pub fn ready(&self) -> Result<(), String> {
+    pub(super) fn ready(&self) -> Result<(), String> {
         let status = self.raft.status();
         self.check_member(&status)?;
         if !status.writable {
             return Err("the log of this node accepts no entries: its disk is full or too slow".into());
         }
         status.groups.iter().try_for_each(of_group)?;
-        self.search.why_stale(self.applied_of_catalog()).map_or(Ok(()), Err)
+        self.catalog.search_index().why_stale(self.applied_of_catalog()).map_or(Ok(()), Err)
     }
 
     /// Whether this node can serve reads from its own replicas. That needs no quorum, and the replicas may be of any age.
     ///
     /// # Errors
     /// When it cannot. The error is the reason.
-    pub fn ready_for_reads(&self) -> Result<(), String> {
+    pub(super) fn ready_for_reads(&self) -> Result<(), String> {
         let status = self.raft.status();
         self.check_member(&status)?;
         status.groups.iter().try_for_each(of_replica)?;
-        self.search.why_stale(self.applied_of_catalog()).map_or(Ok(()), Err)
+        self.catalog.search_index().why_stale(self.applied_of_catalog()).map_or(Ok(()), Err)
     }
 
     /// Checks that this node belongs to the cluster, and is not about to leave.

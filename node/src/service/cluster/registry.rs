@@ -77,14 +77,14 @@ pub fn book(catalog: &CatalogLedger) -> Option<AddressBook> {
 pub async fn track_registry(service: Arc<Service>) {
     let mut idle_looks = BUSY_LOOKS;
     loop {
-        idle_looks = if service.pacer.take_used() { 0 } else { BUSY_LOOKS.min(idle_looks + 1) };
+        idle_looks = if service.payments.pacer().take_used() { 0 } else { BUSY_LOOKS.min(idle_looks + 1) };
         let busy = service.raft.calls().exchange_busy(idle_looks < BUSY_LOOKS);
         // The other holders of this node's events get busy at the same moment as it does, so they always count.
-        let is_neighbour = |member: &Member| service.events.keys().any(|group| member.holds(group.0));
+        let is_neighbour = |member: &Member| service.replicas.events.keys().any(|group| member.holds(group.0));
         let has_share = |member: &Member| member.node == service.node.0 || is_neighbour(member) || busy.contains(&NodeId(member.node));
         let book = {
-            let catalog = service.catalog.read();
-            service.pacer.set_nodes(catalog.members().active().filter(|member| has_share(member)).count());
+            let catalog = service.replicas.catalog.read();
+            service.payments.pacer().set_nodes(catalog.members().active().filter(|member| has_share(member)).count());
             book(&catalog)
         };
         if let Some(book) = book {

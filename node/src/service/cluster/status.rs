@@ -31,7 +31,7 @@ impl Diagnostics for Service {
         let used = process();
         NodeView {
             node: self.node.0,
-            cluster: self.cluster.0.clone(),
+            cluster: self.cluster.name.0.clone(),
             cluster_id: self.cluster_id().map(|id| id.to_string()),
             shard: self.shard.to_string(),
             event_groups: self.counts.events,
@@ -41,7 +41,7 @@ impl Diagnostics for Service {
             log_bytes: status.log.frame_bytes,
             cpu_us: used.cpu_us,
             memory_bytes: used.resident_bytes,
-            search_index: self.search.indexed_upto(),
+            search_index: self.catalog.search_index().indexed_upto(),
             live_sockets: 0,
             version: env!("CARGO_PKG_VERSION").into(),
             feature_level: self.level(CATALOG).0,

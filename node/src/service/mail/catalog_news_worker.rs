@@ -37,7 +37,7 @@ pub async fn run(service: Arc<Service>) {
         tokio::time::sleep(PAUSE).await;
         wait_for_work(service.feed.wakers(CATALOG).map(|wakers| &wakers.catalog)).await;
         let changed: Vec<Event> =
-            if leads_catalog(&service) { service.catalog.read().unannounced_events().cloned().collect() } else { Vec::new() };
+            if leads_catalog(&service) { service.replicas.catalog.read().unannounced_events().cloned().collect() } else { Vec::new() };
         told.retain(|_, last| last.at.elapsed() < QUIET);
         for event in changed {
             let Some(known_start) = event.known_start else { continue };
@@ -53,7 +53,7 @@ pub async fn run(service: Arc<Service>) {
             }
         }
         let disabled: Vec<Arc<Webhook>> =
-            if leads_catalog(&service) { service.catalog.read().webhooks().unannounced().cloned().collect() } else { Vec::new() };
+            if leads_catalog(&service) { service.replicas.catalog.read().webhooks().unannounced().cloned().collect() } else { Vec::new() };
         for webhook in disabled {
             if notify_owner(&service, &webhook).await.is_none() {
                 tracing::warn!(webhook = %webhook.id, "the owner of a disabled webhook cannot be notified yet, retrying");

@@ -10,7 +10,7 @@ use crate::service::Service;
 use crate::service::workers::{PAUSE, context, leads};
 
 pub async fn run(service: Arc<Service>, group: GroupId) {
-    let Some(replica) = service.users.get(&group).cloned() else { return };
+    let Some(replica) = service.replicas.users.get(&group).cloned() else { return };
     let mut tries = Retries::default();
     loop {
         tokio::time::sleep(PAUSE).await;
@@ -18,7 +18,7 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
         for (user, orders, change) in waiting.into_iter().filter(|(user, ..)| tries.is_due(user)).collect::<Vec<_>>() {
             let sent = service.mail_new_orders(context(), user).await;
             let is_over = tries.record_try(user, &sent);
-            service.mail_stats.count(&sent, is_over);
+            service.mail.stats.count(&sent, is_over);
             if let Err(error) = sent {
                 tracing::warn!(%error, %user, given_up = is_over, "failed to mail a guest's link");
             }

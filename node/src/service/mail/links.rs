@@ -23,19 +23,19 @@ impl Service {
     /// # Errors
     /// [`Failure::Overloaded`] during a flood of requests.
     pub fn mail_soon(&self, link: LinkRequest) -> BackendResult<()> {
-        self.links_asked.try_send(link).map_err(|_| Failure::Overloaded(5000))
+        self.mail.links.try_send(link).map_err(|_| Failure::Overloaded(5000))
     }
 
     /// Mails a link. Returns false if there is no account with the address. Runs in a worker, so that its duration reveals nothing to the
     /// client.
-    pub async fn mail_link(&self, cx: Context, link: &LinkRequest) -> Result<bool, SendError> {
+    pub(super) async fn mail_link(&self, cx: Context, link: &LinkRequest) -> Result<bool, SendError> {
         let message = match link {
             LinkRequest::Password(email) => self.reset_email(cx, email).await?,
             LinkRequest::Tickets(email) => return self.mail_guests_at(cx, email).await,
             LinkRequest::Written(message) => Some(message.clone()),
         };
         let Some(message) = message else { return Ok(false) };
-        self.mailer.send(message).await?;
+        self.mail.send(message).await?;
         Ok(true)
     }
 }

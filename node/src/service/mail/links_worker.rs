@@ -7,9 +7,10 @@ use std::time::Instant;
 use futures::future::join_all;
 use tokio::sync::mpsc::Receiver;
 
+use super::links::LinkRequest;
 use crate::mail::{Retries, SendError};
+use crate::service::Service;
 use crate::service::workers::{PAUSE, context};
-use crate::service::{LinkRequest, Service};
 
 /// Maximum number of requests in the queue, and of those that were taken from it and are not done.
 pub const WAITING_MAX: usize = 1024;
@@ -69,12 +70,12 @@ pub async fn run(service: Arc<Service>, mut asked: Receiver<LinkRequest>) {
         }
         waiting.add(new);
         let oldest = waiting.links.first_key_value().map(|(_, (_, since))| *since);
-        *service.mail_stats.links.lock() = (waiting.links.len(), oldest);
+        *service.mail.stats.links.lock() = (waiting.links.len(), oldest);
         let due = waiting.due();
         let sent = join_all(due.iter().map(|(_, link)| service.mail_link(context(), link))).await;
         for ((number, _), sent) in due.iter().zip(&sent) {
             let is_over = waiting.record_result(*number, sent);
-            service.mail_stats.count(sent, is_over);
+            service.mail.stats.count(sent, is_over);
             if let Err(error) = sent {
                 // Log neither the address nor the link.
                 tracing::warn!(%error, given_up = is_over, "failed to mail a link");

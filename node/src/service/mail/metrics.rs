@@ -28,7 +28,7 @@ impl Unsent {
 
 impl Service {
     pub fn of_deliveries(&self) -> Vec<Measure> {
-        let (count, since) = *self.mail_stats.links.lock();
+        let (count, since) = *self.mail.stats.links.lock();
         let queues = [
             ("transactional", self.unsent_notices(Mail::Transactional)),
             ("bulk", self.unsent_notices(Mail::Bulk)),
@@ -36,7 +36,7 @@ impl Service {
             ("links", Unsent { count, age_s: since.map_or(0.0, |since| since.elapsed().as_secs_f64()) }),
         ];
         let by_queue = |value: fn(&Unsent) -> f64| queues.iter().map(|(name, unsent)| labelled("queue", name, value(unsent))).collect();
-        let tries = self.mail_stats.tries().map(|(result, count)| labelled("result", result, count));
+        let tries = self.mail.stats.tries().map(|(result, count)| labelled("result", result, count));
         let mut all = vec![
             Measure::gauges("emails_unsent", "E-mails that wait to be sent", by_queue(|unsent| unsent.count as f64)),
             Measure::gauges(
@@ -52,7 +52,7 @@ impl Service {
 
     fn unsent_notices(&self, mail: Mail) -> Unsent {
         let mut unsent = Unsent::default();
-        for (group, replica) in &self.users {
+        for (group, replica) in &self.replicas.users {
             let (now, accounts) = (self.steady(*group), replica.read());
             let mut waiting = accounts.notices().waiting(mail);
             let count = waiting.len();
@@ -63,7 +63,7 @@ impl Service {
 
     fn unsent_to_guests(&self) -> Unsent {
         let (now, mut unsent) = (self.clock(), Unsent::default());
-        for replica in self.users.values() {
+        for replica in self.replicas.users.values() {
             let accounts = replica.read();
             for (user, orders, _) in accounts.unmailed_guests() {
                 let unmailed = orders.saturating_sub(accounts.user(user).map_or(0, |guest| guest.invited));
@@ -76,7 +76,7 @@ impl Service {
 
     fn of_webhooks(&self) -> [Measure; 2] {
         let hooks: Vec<_> = {
-            let catalog = self.catalog.read();
+            let catalog = self.replicas.catalog.read();
             let hooks = catalog.webhooks();
             let failing_since = |id| hooks.cursors(id).map(|cursor| cursor.failing_since).filter(|since| *since > Timestamp(0)).min();
             hooks
@@ -88,7 +88,7 @@ impl Service {
         let (now, mut failing, mut working) = (self.clock(), Vec::new(), 0_usize);
         // The catalog must not be locked here: a thread that locks accounts before the catalog would cause a deadlock.
         let is_allowed = |hook: &Webhook| {
-            self.accounts(self.user_group(hook.owner)).is_ok_and(|accounts| allows_calls(accounts.read().user(hook.owner), hook))
+            self.account_ledger(self.user_group(hook.owner)).is_ok_and(|accounts| allows_calls(accounts.read().user(hook.owner), hook))
         };
         for (hook, since) in hooks.iter().filter(|(hook, _)| hook.active && is_allowed(hook)) {
             match since {

@@ -28,8 +28,8 @@ const MAILED_TICKETS_MAX: usize = HOLD_ITEMS_MAX as usize;
 
 impl Service {
     /// Sends the e-mail for a notice of a group. Returns false if it is not needed any more.
-    pub async fn mail_notice(&self, group: GroupId, notice: &Notice) -> Result<bool, SendError> {
-        let is_guest = self.accounts(group)?.read().user(notice.user).is_some_and(|account| account.role == Role::Guest);
+    pub(super) async fn mail_notice(&self, group: GroupId, notice: &Notice) -> Result<bool, SendError> {
+        let is_guest = self.account_ledger(group)?.read().user(notice.user).is_some_and(|account| account.role == Role::Guest);
         // A guest gets the same content in the e-mail with the link to their tickets.
         if is_guest && matches!(notice.news, News::Ordered(_)) {
             return Ok(false);
@@ -40,12 +40,12 @@ impl Service {
     /// Like [`Service::mail_notice`], even if another e-mail has the same news.
     pub async fn send_notice(&self, group: GroupId, notice: &Notice) -> Result<bool, SendError> {
         let Some(message) = self.render(group, notice).await? else { return Ok(false) };
-        self.mailer.send(message).await?;
+        self.mail.send(message).await?;
         Ok(true)
     }
 
     async fn render(&self, group: GroupId, notice: &Notice) -> BackendResult<Option<Email>> {
-        let account = self.accounts(group)?.read().user(notice.user).cloned();
+        let account = self.account_ledger(group)?.read().user(notice.user).cloned();
         // Guests of the box office may have no address.
         let Some(account) = account.filter(|account| !account.email.is_empty()) else { return Ok(None) };
         let cx = context_of_system();
@@ -68,18 +68,18 @@ impl Service {
         account: &Account,
         event: &EventView,
     ) -> BackendResult<Option<Email>> {
-        let accounts = self.accounts(group)?;
+        let accounts = self.account_ledger(group)?;
         let to = notice.to.clone().unwrap_or_else(|| account.email.to_string());
         match notice.news {
             News::Offered(ticket) => {
                 let offer = accounts.read().ticket(notice.user, ticket).and_then(|ticket| ticket.offer);
                 let stands = offer.is_some_and(|offer| offer.to == to && offer.until > self.clock());
-                let link = format!("{}/#/tickets/{}", self.links, self.address_token(&to));
+                let link = format!("{}/#/tickets/{}", self.mail.base_url(), self.address_token(&to));
                 Ok(stands.then(|| templates::ticket_offered(to, &notices::facts(event), &link)))
             }
             News::SeatsHeld(hold) => {
                 let held = self.ask_event(linearizable(cx), event.event.id).hold(event.event.id, hold).await?.value;
-                let link = format!("{}/tickets", self.links);
+                let link = format!("{}/tickets", self.mail.base_url());
                 Ok(held.filter(|held| held.state == HoldState::Active).map(|held| notices::seats_held(to, event, &held, &link)))
             }
             News::Incident(incident) => Ok(Some(incidents::render(to, event, incident))),
@@ -90,7 +90,7 @@ impl Service {
             _ => {
                 let tickets = match account.role {
                     Role::Guest => self.guest_link(cx, account).await?,
-                    _ => format!("{}/tickets", self.links),
+                    _ => format!("{}/tickets", self.mail.base_url()),
                 };
                 let by = self.refunded_by(cx, event.event.id, notice).await?;
                 let email = notices::render(notice, &accounts.read(), event, &tickets, by);
@@ -113,7 +113,7 @@ impl Service {
     /// The tickets of these orders that admit, with their codes and pages. Browsers may delete the shop's copy before the event.
     pub async fn mailed_tickets(&self, cx: Context, user: UserId, orders: &[OrderId]) -> BackendResult<Vec<MailedTicket>> {
         let tickets: Vec<TicketRecord> = {
-            let accounts = self.accounts(self.user_group(user))?.read();
+            let accounts = self.account_ledger(self.user_group(user))?.read();
             orders.iter().flat_map(|order| accounts.tickets_in(user, *order)).collect()
         };
         let views = self.views_with_plans(self.ticket_views(cx, tickets, false).await);
@@ -125,7 +125,7 @@ impl Service {
     /// The first [`MAILED_TICKETS_MAX`] tickets that have a code, each with the plan of its event.
     fn views_with_plans(&self, tickets: Vec<TicketView>) -> Vec<(TicketView, Option<Arc<Plan>>)> {
         let with_plan = |view: TicketView| {
-            let catalog = self.catalog.read();
+            let catalog = self.replicas.catalog.read();
             let plan = view.event.as_ref().and_then(|event| catalog.plan(event.event.plan)).map(|index| Arc::clone(index.plan()));
             (view, plan)
         };
@@ -144,13 +144,13 @@ impl Service {
     ) -> BackendResult<Option<Email>> {
         let (id, is_to_come) = (event.event.id, event.event.expected_start() > self.clock());
         let (known, at) = {
-            let accounts = self.accounts(self.user_group(notice.user))?.read();
+            let accounts = self.account_ledger(self.user_group(notice.user))?.read();
             (accounts.ticket(notice.user, ticket), accounts.at())
         };
         let epoch = self.ask_event(linearizable(cx), id).ticket(id, ticket).await?.value.map(|(ticket, _)| ticket.epoch);
         let unchanged = known.filter(|known| Some(known.epoch) == epoch && is_to_come);
         let Some(offer) = unchanged.and_then(|known| known.offer).filter(|offer| offer.until <= at) else { return Ok(None) };
-        let (facts, tickets) = (notices::facts(event), format!("{}/tickets", self.links));
+        let (facts, tickets) = (notices::facts(event), format!("{}/tickets", self.mail.base_url()));
         Ok(Some(match &notice.to {
             Some(_) => templates::offer_expired(to, &facts),
             None => templates::own_offer_expired(to, &offer.to, &facts, &tickets),
@@ -163,7 +163,7 @@ impl Service {
             // The links in a guest's earlier e-mails no longer work.
             News::AccessEnded(_) if account.role == Role::Guest => self.guest_email(cx, account, templates::ENDED, 0).await?,
             News::AccessEnded(ended) => self.access_ended(cx, to, account, ended).await?,
-            News::OfferMade { receiver } => templates::offer_made(to, receiver, &format!("{}/account", self.links)),
+            News::OfferMade { receiver } => templates::offer_made(to, receiver, &format!("{}/account", self.mail.base_url())),
             News::EmailChangeAsked { email } => templates::email_changes(to, email),
             News::EmailChanged { email, link } if account.undoable_changes(self.clock()).any(|former| former.link == *link) => {
                 templates::email_changed(to, email, &self.undo_link(account.id, *link))
@@ -189,14 +189,14 @@ impl Service {
     /// An account's webhooks that may no longer be called.
     fn paused_webhooks(&self, owner: &Account) -> Vec<Arc<Webhook>> {
         let is_paused = |hook: &&Arc<Webhook>| hook.owner == owner.id && hook.active && !allows_calls(Some(owner), hook);
-        self.catalog.read().webhooks().all().filter(is_paused).cloned().collect()
+        self.replicas.catalog.read().webhooks().all().filter(is_paused).cloned().collect()
     }
 
     /// Things that a coordinator's account has set up and that give rights to others, as text. They do not end with its sessions.
     async fn grants_of(&self, cx: Context, account: &Account) -> BackendResult<Vec<String>> {
         let now = self.clock();
         let (mut found, events) = {
-            let catalog = self.catalog.read();
+            let catalog = self.replicas.catalog.read();
             let is_to_come = |event: &&Event| event.owner == account.id && event.status == EventStatus::Published && event.over_at() > now;
             let events: Vec<(EventId, String)> = catalog.events().filter(is_to_come).map(|event| (event.id, event.name.clone())).collect();
             let invited = catalog.members().all().filter(|member| account.role == Role::Admin && member.state == MemberState::Invited);

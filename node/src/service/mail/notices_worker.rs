@@ -22,7 +22,7 @@ const OUTAGE_PAUSE: Duration = Duration::from_secs(5);
 
 pub async fn run(service: Arc<Service>, group: GroupId, mail: Mail) {
     let mut round = Round { group, mail, tries: Retries::default(), done: Vec::new() };
-    let rest = Duration::from_secs(60) * AT_ONCE as u32 / service.emails_per_minute.max(1);
+    let rest = Duration::from_secs(60) * AT_ONCE as u32 / service.mail.emails_per_minute.max(1);
     loop {
         tokio::time::sleep(PAUSE).await;
         loop {
@@ -46,7 +46,7 @@ struct Round {
 impl Round {
     /// Sends the next e-mails, and removes their notices from the queue. False if there was nothing to send.
     async fn send(&mut self, service: &Service) -> bool {
-        let Some(replica) = service.users.get(&self.group) else { return false };
+        let Some(replica) = service.replicas.users.get(&self.group) else { return false };
         if !self.remove_done(service).await {
             return false;
         }
@@ -57,7 +57,7 @@ impl Round {
         let sent = join_all(due.iter().map(|queued| service.mail_notice(self.group, &queued.notice))).await;
         for (queued, sent) in due.iter().zip(&sent) {
             let is_over = self.tries.record_try(queued.number, sent);
-            service.mail_stats.count(sent, is_over);
+            service.mail.stats.count(sent, is_over);
             if let Err(error) = sent {
                 tracing::warn!(%error, user = %queued.notice.user, given_up = is_over, "failed to send an e-mail");
             }

@@ -22,7 +22,7 @@ pub async fn run(service: Arc<Service>) {
             let images: Vec<MediaHash>;
             (images, last) = next_images(&service, after);
             for image in images {
-                if !here.contains(&image) && service.media.ensure(image).await.is_ok_and(|here| here) {
+                if !here.contains(&image) && service.media.library.ensure(image).await.is_ok_and(|here| here) {
                     here.insert(image);
                 }
             }
@@ -34,7 +34,7 @@ pub async fn run(service: Arc<Service>) {
 
 /// The images of the next events. Also returns the last of these events, if there may be more.
 fn next_images(service: &Service, after: EventId) -> (Vec<MediaHash>, Option<EventId>) {
-    let catalog = service.catalog.read();
+    let catalog = service.replicas.catalog.read();
     let (mut images, mut last, mut seen) = (Vec::new(), None, 0);
     for event in catalog.events_after(after).take(EVENTS_AT_ONCE) {
         images.extend_from_slice(&event.images);

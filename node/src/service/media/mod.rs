@@ -2,6 +2,7 @@
 
 pub mod fetch_worker;
 
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
@@ -12,21 +13,37 @@ use bytes::Bytes;
 
 use super::Service;
 use super::catalog::events::{check_role, invalid};
+use crate::media::Library;
 
 /// How long an upload may wait for a CPU, no matter how long its transfer took.
 const DRAW_TIMEOUT: Duration = Duration::from_secs(5);
+
+pub struct State {
+    library: Arc<Library>,
+}
+
+impl State {
+    pub fn new(library: Arc<Library>) -> Self {
+        Self { library }
+    }
+
+    /// For events, which link to their images, and for backups, which copy them.
+    pub fn library(&self) -> &Arc<Library> {
+        &self.library
+    }
+}
 
 #[async_trait]
 impl MediaLibrary for Service {
     async fn put_media(&self, cx: Context, caller: Caller, upload: Bytes) -> BackendResult<StoredMedia> {
         check_role(caller, Role::Coordinator)?;
-        let stored = self.media.add(cx.deadline.max(Instant::now() + DRAW_TIMEOUT), upload).await?;
+        let stored = self.media.library.add(cx.deadline.max(Instant::now() + DRAW_TIMEOUT), upload).await?;
         tracing::info!(user = %caller.user, image = %stored.hash, bytes = stored.bytes, "image uploaded");
         Ok(stored)
     }
 
     async fn media(&self, cx: Context, hash: MediaHash, width: Option<u32>) -> BackendResult<MediaFile> {
-        self.media.get(cx.deadline, hash, width).await
+        self.media.library.get(cx.deadline, hash, width).await
     }
 }
 
@@ -34,7 +51,7 @@ impl Service {
     /// Refuses images that were not uploaded, so that an event never refers to a missing image.
     pub(super) async fn check_images(&self, images: &[MediaHash]) -> BackendResult<()> {
         for (place, image) in images.iter().enumerate() {
-            if !self.media.ensure(*image).await? {
+            if !self.media.library.ensure(*image).await? {
                 return Err(invalid(&format!("/images/{place}"), "no_such_image", "upload it first: POST /media"));
             }
         }

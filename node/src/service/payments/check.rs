@@ -32,23 +32,23 @@ impl PaymentRecords for Service {
                 }
             }
         }
-        self.read(cx, &self.catalog, |_| page).await
+        self.read(cx, &self.replicas.catalog, |_| page).await
     }
 
     async fn provider_payments(&self, cx: Context, cursor: Option<&str>) -> BackendResult<Read<Page<PaymentRecord>>> {
-        if !self.provider.takes_payments() {
+        if !self.payments.takes_payments() {
             return Err(Failure::NoProvider);
         }
         if cursor.is_some_and(|cursor| !cursor.starts_with("pi_")) {
             return Err(bad_cursor());
         }
         let read = async {
-            let listed = self.provider.list(0, cursor).await?;
+            let listed = self.payments.provider.list(0, cursor).await?;
             let items = try_join_all(listed.payments.into_iter().map(|payment| self.of_provider(payment))).await?;
             Ok::<_, NoResponse>(Page { items, next: listed.next })
         };
         let Ok(Ok(page)) = tokio::time::timeout_at(cx.deadline.into(), read).await else { return Err(Failure::ProviderError) };
-        self.read(cx, &self.catalog, |_| page).await
+        self.read(cx, &self.replicas.catalog, |_| page).await
     }
 }
 
@@ -60,7 +60,7 @@ impl Service {
             _ => PaymentAmounts::default(),
         };
         if payment.is_disputed {
-            let disputes = self.provider.disputes(&payment.reference).await?;
+            let disputes = self.payments.provider.disputes(&payment.reference).await?;
             let total = |state| disputes.iter().filter(|dispute| dispute.state == state).map(|dispute| dispute.amount).sum();
             (amounts.disputed, amounts.charged_back) = (total(DisputeState::Open), total(DisputeState::Lost));
         }

@@ -20,8 +20,8 @@ const KINDS: [&str; 5] = ["authorization", "capture", "cancellation", "refund", 
 
 impl Service {
     pub fn of_payments(&self) -> Vec<Measure> {
-        let (requests, events) = (self.provider.requests(), &self.payment_events);
-        let (refused, late) = self.pacer.limited();
+        let (requests, events) = (self.payments.provider.requests(), &self.payments.event_stats);
+        let (refused, late) = self.payments.pacer.limited();
         let has_error = requests.account_error_at.is_some_and(|at| at.elapsed() < ACCOUNT_ERROR_TIME);
         let age = events.caught_up_at.lock().map_or(0.0, |at| at.elapsed().as_secs_f64());
         let webhooks =
@@ -61,7 +61,7 @@ impl Service {
         let mut open = [(0.0, 0.0_f64); KINDS.len()];
         let mut add = |kind: usize, since: Timestamp| open[kind] = (open[kind].0 + 1.0, open[kind].1.max(now.since(since).0 as f64 / 1e3));
         let (mut owing, mut disputed) = (0, 0);
-        for seats in self.events.values() {
+        for seats in self.replicas.events.values() {
             let ledger = seats.read();
             for attempt in ledger.open_attempts(OPEN_MAX, OPEN_MAX) {
                 let kind = if attempt.attempt.is_live() { 0 } else { 1 + usize::from(attempt.must_cancel) };

@@ -102,7 +102,7 @@ impl Orders for Service {
     async fn order(&self, cx: Context, caller: Caller, order: OrderId) -> BackendResult<Read<OrderView>> {
         let Read { value: FoundOrder { event, currency, order: known }, revision, age_ms } = self.order_of(cx, caller, order).await?;
         let mine = known.user == caller.user;
-        let tax = self.catalog.read().event(event).and_then(|event| Some((event.tax_bps?, event.tax_in(known.total))));
+        let tax = self.replicas.catalog.read().event(event).and_then(|event| Some((event.tax_bps?, event.tax_in(known.total))));
         let value = OrderView {
             order,
             event,
@@ -131,7 +131,7 @@ impl Service {
     /// The deadline for buyers' refunds. The sale's own policy counts, because it can be better than that in the catalog.
     fn refunds_until(&self, event: EventId) -> Option<Timestamp> {
         let policy = self.seats(event).ok()?.read().event(event).map(|sale| sale.terms().refunds);
-        self.catalog.read().event(event).and_then(|event| event.refunds_until(&policy.unwrap_or(event.terms.refunds)))
+        self.replicas.catalog.read().event(event).and_then(|event| event.refunds_until(&policy.unwrap_or(event.terms.refunds)))
     }
 
     /// An order of an event that the caller manages.

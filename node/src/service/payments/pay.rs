@@ -72,7 +72,7 @@ impl Checkout for Service {
         let WriteContext { cx, caller, request } = write;
         check_same_slot(event, hold)?;
         self.check_open()?;
-        if !self.provider.takes_payments() {
+        if !self.payments.takes_payments() {
             self.check_free(cx, caller, event, hold, Failure::NoProvider).await?;
         } else if method.is_empty() {
             let refusal = invalid("/payment_method", "missing", "is required, because the total is not zero");
@@ -99,7 +99,7 @@ impl Checkout for Service {
                     return Box::pin(self.resume_payment(begun)).await;
                 }
                 let charge = begun.charge(method, self.clock().as_millis(), self.name_for_charge(event));
-                Box::pin(self.authorize(begun, self.provider.authorize(&charge))).await
+                Box::pin(self.authorize(begun, self.payments.provider.authorize(&charge))).await
             }
             SeatOutcome::Rejected(rejection) => refused(rejection, revision, replayed),
             _ => Err(Failure::Unknown),

@@ -23,13 +23,13 @@ impl Service {
     pub fn payable_totals(&self, currency: Currency) -> HoldBounds {
         // No total is at least 2 and at most 1.
         const NONE: Payable = Payable { least: 2, step: 1, most: 1 };
-        let Payable { least, step, most } = self.provider.payable(currency).unwrap_or(NONE);
+        let Payable { least, step, most } = self.payments.provider.payable(currency).unwrap_or(NONE);
         HoldBounds { least_total: least, total_step: step, most_total: most, ..HoldBounds::default() }
     }
 
     /// Why nothing can be sold in a currency; `None` if the provider supports it.
     pub fn currency_error(&self, currency: Currency) -> Option<String> {
-        let is_unsupported = self.provider.payable(currency).is_none();
+        let is_unsupported = self.payments.provider.payable(currency).is_none();
         is_unsupported
             .then(|| format!("the payment provider does not support {}: use another currency, such as EUR or USD", currency.code()))
     }
@@ -98,12 +98,12 @@ impl Service {
             return None;
         }
         let key = self.credentials.short_hash(method.as_bytes());
-        if let Some(known) = self.cards.get(&key) {
+        if let Some(known) = self.payments.cards.get(&key) {
             return known;
         }
-        let asked = tokio::time::timeout(CARD_TIME, self.provider.card(method)).await;
+        let asked = tokio::time::timeout(CARD_TIME, self.payments.provider.card(method)).await;
         let card = asked.ok()?.ok()?.map(|fingerprint| self.credentials.short_hash(fingerprint.as_bytes()));
-        self.cards.put(key, card);
+        self.payments.cards.put(key, card);
         card
     }
 }

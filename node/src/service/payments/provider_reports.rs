@@ -52,8 +52,8 @@ pub struct Known {
 #[async_trait]
 impl PaymentMessages for Service {
     async fn payment_event(&self, cx: Context, body: &[u8], signature: &str) -> BackendResult<()> {
-        let stats = &self.payment_events;
-        let received = self.provider.receive(body, signature, self.clock().as_millis() / 1000).map_err(|why| {
+        let stats = &self.payments.event_stats;
+        let received = self.payments.provider.receive(body, signature, self.clock().as_millis() / 1000).map_err(|why| {
             stats.webhooks_bad_signature.fetch_add(1, Relaxed);
             match why {
                 Refused::Malformed => {
@@ -77,10 +77,10 @@ impl PaymentMessages for Service {
 
 impl Service {
     /// Records what an event says, and cancels its payment if the ledger does not want it.
-    pub async fn handle_payment_event(&self, event: &ProviderEvent) -> Result<(), Later> {
+    pub(super) async fn handle_payment_event(&self, event: &ProviderEvent) -> Result<(), Later> {
         let origin = match event.origin {
             Some(origin) => Some(origin),
-            None => self.provider.payment(&event.reference).await?.map(|payment| payment.origin),
+            None => self.payments.provider.payment(&event.reference).await?.map(|payment| payment.origin),
         };
         let Some(origin) = origin else { return Ok(()) };
         let Some(mut known) = self.known_attempt(origin).await? else { return Ok(()) };

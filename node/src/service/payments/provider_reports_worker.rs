@@ -15,10 +15,11 @@ use boxoffice_ledger::ids::{EventId, OrderId, RefundId};
 use futures::future::join_all;
 use futures::{StreamExt, stream};
 
+use super::provider_reports::Later;
 use crate::payments::NoResponse;
 use crate::payments::events::ProviderEvent;
+use crate::service::Service;
 use crate::service::workers::{PAUSE, context, leads_catalog, write};
-use crate::service::{Later, Service};
 
 /// The pause between rounds is this fraction of the time since the last event, within these bounds. Providers limit reads per payment.
 const IDLE_DIVISOR: u32 = 20;
@@ -33,18 +34,18 @@ const CLOCKS_S: u64 = 86_400;
 pub async fn run(service: Arc<Service>) {
     loop {
         tokio::time::sleep(PAUSE).await;
-        if !service.provider.takes_payments() || !leads_catalog(&service) {
+        if !service.payments.takes_payments() || !leads_catalog(&service) {
             continue;
         }
         let mut follower = Follower { active_at: Instant::now(), handled: BTreeSet::new(), end: None, next_refund: RefundId(0) };
-        *service.payment_events.caught_up_at.lock() = Some(Instant::now());
+        *service.payments.event_stats.caught_up_at.lock() = Some(Instant::now());
         while leads_catalog(&service) {
             if follower.read_page(&service).await != Ok(true) {
                 follower.poll_refund(&service).await;
                 tokio::time::sleep((follower.active_at.elapsed() / IDLE_DIVISOR).clamp(ROUND_PAUSE.0, ROUND_PAUSE.1)).await;
             }
         }
-        *service.payment_events.caught_up_at.lock() = None;
+        *service.payments.event_stats.caught_up_at.lock() = None;
     }
 }
 
@@ -62,17 +63,17 @@ impl Follower {
     /// Handles the page after the cursor. Returns whether the next one should be read at once.
     async fn read_page(&mut self, service: &Service) -> Result<bool, NoResponse> {
         let (cursor, first_event_ms) = {
-            let catalog = service.catalog.read();
+            let catalog = service.replicas.catalog.read();
             (catalog.payment_cursor().to_owned(), catalog.events().next().map(|event| event.id.made_at_ms()))
         };
         let since_s = (first_event_ms.unwrap_or(u64::MAX).min(service.clock().as_millis()) / 1000).saturating_sub(CLOCKS_S);
-        let page = service.provider.events(&cursor, since_s).await?;
+        let page = service.payments.provider.events(&cursor, since_s).await?;
         let later = self.handle(service, page.events).await;
         if later.contains(&Later::NoResponse) {
             return Err(NoResponse);
         }
         if !page.has_more {
-            *service.payment_events.caught_up_at.lock() = Some(Instant::now());
+            *service.payments.event_stats.caught_up_at.lock() = Some(Instant::now());
         }
         // The newest events may become visible out of order. So the cursor moves to the end only if that is the same in two rounds.
         let is_complete = page.has_more || self.end.replace(page.next.clone()).is_some_and(|end| end == page.next);
@@ -94,7 +95,7 @@ impl Follower {
             self.active_at = Instant::now();
             match result {
                 Ok(()) => {
-                    service.payment_events.listed.fetch_add(event.origin.is_some().into(), Relaxed);
+                    service.payments.event_stats.listed.fetch_add(event.origin.is_some().into(), Relaxed);
                     self.handled.insert(event.id);
                 }
                 // Waiting for the repair would hold up the events of all other payments.

@@ -63,7 +63,7 @@ impl Service {
     /// Captures the money of a confirmed order.
     async fn capture(&self, open: &OpenAttempt) -> Result<Option<SeatCommand>, NoResponse> {
         let Origin { event, order, attempt } = origin_of(open);
-        let status = self.provider.capture(&open.attempt.reference).await?;
+        let status = self.payments.provider.capture(&open.attempt.reference).await?;
         crash_point!("saga.after_capture");
         Ok(match status {
             ProviderStatus::Captured { amount, .. } => {
@@ -84,7 +84,7 @@ impl Service {
     /// Voids the authorization of a cancelled order. If a capture was faster, it is recorded, and then refunded.
     async fn void(&self, open: &OpenAttempt) -> Result<Option<SeatCommand>, NoResponse> {
         let Origin { event, order, attempt } = origin_of(open);
-        let status = self.provider.cancel(&open.attempt.reference).await?;
+        let status = self.payments.provider.cancel(&open.attempt.reference).await?;
         crash_point!("saga.after_void");
         Ok(match status {
             ProviderStatus::Cancelled | ProviderStatus::Declined { .. } => {
@@ -108,7 +108,9 @@ impl Service {
         let known = &open.attempt;
         let seen = match &*known.reference {
             "" => self.find_or_authorize(&charge_of(open, self.name_for_charge(open.event))).await?,
-            reference => self.provider.payment(reference).await?.map(|payment| (payment.status, payment.reference)).ok_or(NoResponse)?,
+            reference => {
+                self.payments.provider.payment(reference).await?.map(|payment| (payment.status, payment.reference)).ok_or(NoResponse)?
+            }
         };
         crash_point!("saga.after_look");
         let command = self.command_for(origin_of(open), open.total, seen);
@@ -119,14 +121,14 @@ impl Service {
 
     /// The name of an event in this node's catalog, or nothing: a payment does not wait for the catalog.
     pub(super) fn name_for_charge(&self, event: EventId) -> String {
-        self.catalog.read().event(event).map(|event| event.name.clone()).unwrap_or_default()
+        self.replicas.catalog.read().event(event).map(|event| event.name.clone()).unwrap_or_default()
     }
 
     /// Authorizes an attempt that the provider may have already.
     pub(super) async fn find_or_authorize(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse> {
-        match self.provider.find(charge).await? {
+        match self.payments.provider.find(charge).await? {
             Some(found) => Ok(found),
-            None => self.provider.authorize(charge).await,
+            None => self.payments.provider.authorize(charge).await,
         }
     }
 
@@ -150,7 +152,7 @@ impl Service {
     }
 
     pub(super) fn note(&self, Origin { event, order, attempt }: Origin, reference: String, action: Option<String>) -> SeatCommand {
-        SeatCommand::Money(MoneyCommand::Note { event, order, attempt, reference, action, bank_time_ms: self.bank_time_ms })
+        SeatCommand::Money(MoneyCommand::Note { event, order, attempt, reference, action, bank_time_ms: self.payments.bank_time_ms })
     }
 }
 

@@ -19,8 +19,10 @@ use futures::future::BoxFuture;
 use futures::stream::FuturesUnordered;
 use futures::{FutureExt, StreamExt};
 
+use super::provider_reports::EDGE_OWNS_MS;
+use super::reconcile::StepOutcome;
+use crate::service::Service;
 use crate::service::workers::{PAUSE, leads};
-use crate::service::{EDGE_OWNS_MS, Service, StepOutcome};
 
 /// Maximum number of concurrent steps per group for jobs that keep seats pinned. For the others, such as captures and refunds, the pacer of
 /// the payment provider sets the number.
@@ -213,7 +215,7 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
     let (mut looked_at, mut looks, mut has_moved) = (Instant::now(), 0_u64, false);
     loop {
         let (is_full, now) = (schedule.running.urgent >= URGENT_MAX, Instant::now());
-        let background_max = service.pacer.background_max();
+        let background_max = service.payments.pacer.background_max();
         let next = if has_moved { Some(now) } else { schedule.next(background_max) };
         let pause = next.map_or(PAUSE, |next| next.saturating_duration_since(now).min(PAUSE));
         let waker = service.feed.wakers(group).map(|wakers| &wakers.attempts);
@@ -242,7 +244,7 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
         }
         looks += 1;
         let owed = if looks.is_multiple_of(WHOLE_EVERY) { OPEN_MAX } else { OWED_OFTEN + schedule.running.background };
-        let jobs = service.events.get(&group).map(|replica| jobs(&replica.read(), owed)).unwrap_or_default();
+        let jobs = service.replicas.events.get(&group).map(|replica| jobs(&replica.read(), owed)).unwrap_or_default();
         if jobs.iter().filter(|job| !job.is_urgent()).count() < owed {
             schedule.forget_others(&jobs);
         }

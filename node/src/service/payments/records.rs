@@ -73,7 +73,7 @@ impl Records for Service {
         for (group, users) in by_group(users, |user| self.user_group(*user)) {
             for batch in users.chunks(PEOPLE_BATCH) {
                 let known = self.ask(cx, group).people(batch.to_vec()).await?.value;
-                people.extend(known.into_iter().map(|(user, name, email)| (user, Person { name, email })));
+                people.extend(known.into_iter().map(|contact| (contact.user, Person { name: contact.name, email: contact.email })));
             }
         }
         Ok(people)
@@ -120,7 +120,7 @@ impl Records for Service {
         if !found.order.has_valid_ticket() {
             return Err(wrong("the order has no valid ticket"));
         }
-        if self.catalog.read().first_reply(write.request).is_none() {
+        if self.replicas.catalog.read().first_reply(write.request).is_none() {
             let notice = Notice { user, event: Some(found.event), news: News::Ordered(order), to: None };
             let sent = mail_result(self.ask_user(cx, user).send_notice(notice).await);
             // Without an e-mail, the order is still on its way to the buyer's group.
@@ -133,7 +133,7 @@ impl Records for Service {
 impl Service {
     /// Runs a scan of a sale on a blocking thread, once fewer than [`SCANS_MAX`] others run.
     pub(super) async fn scan_sale<T: Send + 'static>(&self, cx: Context, scan: impl FnOnce() -> T + Send + 'static) -> BackendResult<T> {
-        let waited = tokio::time::timeout_at(cx.deadline.into(), Arc::clone(&self.sale_scans).acquire_owned()).await;
+        let waited = tokio::time::timeout_at(cx.deadline.into(), Arc::clone(&self.payments.sale_scans).acquire_owned()).await;
         let permit = waited.ok().and_then(Result::ok).ok_or(Failure::Overloaded(1_000))?;
         let scanned = blocking(move || {
             let _permit = permit;
@@ -198,7 +198,7 @@ impl Service {
     pub async fn audit_door_list(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<()> {
         let hour = self.clock().as_millis() / 3_600_000;
         let request = new_id::request(b"door list", event.0, &[caller.user.0.to_le_bytes(), u128::from(hour).to_le_bytes()].concat());
-        if self.catalog.read().first_reply(request).is_some() {
+        if self.replicas.catalog.read().first_reply(request).is_some() {
             return Ok(());
         }
         self.audit_export(WriteContext { cx, caller, request }, event, "door list").await.map(drop)

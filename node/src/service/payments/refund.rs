@@ -20,13 +20,13 @@ use crate::service::{Service, context_of_system};
 
 impl Service {
     /// Runs the next step of a refund that the provider is not known to have.
-    pub async fn send_refund(&self, open: &OpenRefund) -> StepOutcome {
+    pub(super) async fn send_refund(&self, open: &OpenRefund) -> StepOutcome {
         self.try_refund(open).await.unwrap_or(StepOutcome::NoResponse)
     }
 
     async fn try_refund(&self, open: &OpenRefund) -> Result<StepOutcome, NoResponse> {
         let (event, order, id) = (open.event, open.order, open.refund.id);
-        let reports = self.provider.refunds(&open.reference).await?;
+        let reports = self.payments.provider.refunds(&open.reference).await?;
         let is_sent = reports.iter().any(|report| report.refund == Some(id));
         self.record_refunds(event, order, reports).await?;
         // The refund may have shrunk or ended meanwhile, also under another leader.
@@ -39,7 +39,7 @@ impl Service {
         let sent = match (is_sent, open.is_disputed) {
             (true, _) => Refunding::Undecided,
             (false, true) => Refunding::Refused("charge_disputed".into()),
-            (false, false) => self.provider.refund(&new).await?,
+            (false, false) => self.payments.provider.refund(&new).await?,
         };
         crash_point!("saga.after_refund_sent");
         match sent {
@@ -57,7 +57,7 @@ impl Service {
     }
 
     /// Refunds the next orders of a cancelled event.
-    pub async fn refund_next(&self, event: EventId, limit: u32) -> StepOutcome {
+    pub(super) async fn refund_next(&self, event: EventId, limit: u32) -> StepOutcome {
         let currency = self.seats(event).ok().and_then(|seats| Some(seats.read().event(event)?.terms().currency));
         let step = currency.map_or(0, |currency| self.payable_totals(currency).total_step);
         let outcome = self.write_step(event, &SeatCommand::Money(MoneyCommand::RefundNext { event, limit, step })).await;
@@ -66,8 +66,8 @@ impl Service {
     }
 
     /// Asks the provider for the refunds of an order's payment, and records them.
-    pub async fn sync_refunds(&self, event: EventId, order: OrderId, reference: &str) -> Result<(), NoResponse> {
-        self.record_refunds(event, order, self.provider.refunds(reference).await?).await
+    pub(super) async fn sync_refunds(&self, event: EventId, order: OrderId, reference: &str) -> Result<(), NoResponse> {
+        self.record_refunds(event, order, self.payments.provider.refunds(reference).await?).await
     }
 
     async fn record_refunds(&self, event: EventId, order: OrderId, mut reports: Vec<RefundReport>) -> Result<(), NoResponse> {
@@ -105,14 +105,14 @@ impl Service {
 
     /// The account that is told about the failed refunds and disputes of an event.
     async fn organiser(&self, event: EventId) -> Result<UserId, NoResponse> {
-        let owner = self.find(context_of_system(), &self.catalog, |catalog| catalog.event(event).map(|event| event.owner)).await;
+        let owner = self.find(context_of_system(), &self.replicas.catalog, |catalog| catalog.event(event).map(|event| event.owner)).await;
         owner.ok().flatten().map(|owner| owner.value).ok_or(NoResponse)
     }
 
     /// Ensures that the provider neither reserves nor keeps money of a payment for which nothing is sold. Returns false if it is too early
     /// for that.
     pub async fn end_at_provider(&self, origin: Origin, reference: &str, currency: Currency) -> Result<bool, NoResponse> {
-        match self.provider.cancel(reference).await? {
+        match self.payments.provider.cancel(reference).await? {
             ProviderStatus::Declined { .. } | ProviderStatus::Cancelled => Ok(true),
             ProviderStatus::Captured { amount, .. } => self.refund_unsold(origin, reference, Money { amount, currency }).await,
             ProviderStatus::Authorized { .. } | ProviderStatus::Processing | ProviderStatus::RequiresAction { .. } => Ok(false),
@@ -122,13 +122,13 @@ impl Service {
     /// Refunds what is left of a captured payment without tickets. No order records this, so a failure is only logged, and shown by
     /// `boxoffice check payments`.
     async fn refund_unsold(&self, origin: Origin, reference: &str, captured: Money) -> Result<bool, NoResponse> {
-        let (id, reports) = (RefundId(origin.attempt.0), self.provider.refunds(reference).await?);
+        let (id, reports) = (RefundId(origin.attempt.0), self.payments.provider.refunds(reference).await?);
         let refunded: u64 = reports.iter().filter(|report| report.state != RefundState::Failed).map(|report| report.amount).sum();
         let amount = Money { amount: captured.amount.saturating_sub(refunded), ..captured };
         let sent = match reports.into_iter().find(|report| report.refund == Some(id)) {
             Some(earlier) => Refunding::Created(earlier),
             None if amount.amount == 0 => return Ok(true),
-            None => self.provider.refund(&NewRefund { id, origin, reference, amount, tickets: &[] }).await?,
+            None => self.payments.provider.refund(&NewRefund { id, origin, reference, amount, tickets: &[] }).await?,
         };
         match sent {
             Refunding::Undecided => return Ok(false),

@@ -23,13 +23,13 @@ const RETRY: Duration = Duration::from_secs(10);
 const PUBLICATION: Millis = Millis::from_secs(2);
 
 pub async fn run(service: Arc<Service>) {
-    if !service.beacon.is_enabled() {
+    if !service.queue.beacon.is_enabled() {
         return;
     }
     loop {
         tokio::time::sleep(REST).await;
         for (event, round) in due(&service) {
-            match service.beacon.signature(round).await {
+            match service.queue.beacon.signature(round).await {
                 Ok(signature) => {
                     if let Err(failure) = draw(&service, event, signature).await {
                         tracing::debug!(?failure, %event, "failed to perform a draw, retrying");
@@ -46,7 +46,7 @@ pub async fn run(service: Arc<Service>) {
 
 /// The events whose draw waits for a round that is published, if this node leads their groups.
 fn due(service: &Service) -> Vec<(EventId, u64)> {
-    let groups = service.events.iter().filter(|(group, _)| leads(service, **group));
+    let groups = service.replicas.events.iter().filter(|(group, _)| leads(service, **group));
     let mut due: Vec<_> = groups.flat_map(|(group, replica)| due_in(&replica.read(), service.times(*group))).collect();
     due.retain(|(event, _)| !service.is_over(*event));
     due

@@ -75,7 +75,7 @@ async fn complete_all(service: &Service) {
 /// The events that have a queue, each with its group.
 fn queues(service: &Service) -> Vec<(GroupId, EventId)> {
     let mut all = Vec::new();
-    for (&group, replica) in &service.events {
+    for (&group, replica) in &service.replicas.events {
         let ledger = replica.read();
         all.extend(ledger.events().filter(|sale| sale.queue().is_some()).map(|sale| (group, sale.id())));
     }

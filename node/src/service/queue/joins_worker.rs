@@ -12,8 +12,9 @@ use boxoffice_ledger::ids::{EventId, PersonId};
 use boxoffice_ledger::limits::QUEUE_JOINS_MAX;
 use futures::stream::{FuturesUnordered, StreamExt};
 
+use super::joins::Join;
+use crate::service::Service;
 use crate::service::workers::context;
-use crate::service::{Join, Service};
 
 /// The pause before a failed entry is proposed again.
 const RETRY: Duration = Duration::from_millis(100);
@@ -22,7 +23,7 @@ const REPLIES_PER_TURN: usize = 32;
 
 /// Sends each batch when it is due, even if earlier ones are still in flight.
 pub async fn run(service: Arc<Service>, group: GroupId) {
-    let Some(joins) = service.joins.get(&group) else { return };
+    let Some(joins) = service.queue.joins.get(&group) else { return };
     let mut in_flight = FuturesUnordered::new();
     loop {
         tokio::select! {

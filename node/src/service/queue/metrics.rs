@@ -11,7 +11,7 @@ impl Service {
         let (mut joined, mut entered, mut turns, mut late) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
         let sample = |event: EventId, value: u64| Sample { labels: vec![("event", event.to_string())], value: value as f64 };
         let (now, mut checks) = (self.clock(), Vec::new());
-        for replica in self.events.values() {
+        for replica in self.replicas.events.values() {
             let ledger = replica.read();
             checks.extend(ledger.events().filter(|sale| sale.waitlist_len() > 0).map(|sale| sample(sale.id(), sale.waitlist_checks())));
             for (sale, queue) in ledger.events().filter_map(|sale| Some((sale, sale.queue()?))) {

@@ -24,12 +24,12 @@ use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::{Millis, Timestamp};
 use bytes::Bytes;
 
-pub use super::joins::{Join, Joins};
 use crate::mail::templates;
 use crate::process::blocking::blocking;
 use crate::queue::join_list::{ID_BYTES, JoinLists, is_kept};
 use crate::service::catalog::events::{bad_cursor, invalid};
-use crate::service::{Applied, LinkRequest, Service, audited, refused};
+use crate::service::mail::links::LinkRequest;
+use crate::service::{Applied, Service, audited, refused};
 
 /// How late the beacon's value can be before people are told.
 const BEACON_GRACE: Millis = Millis::from_secs(30);
@@ -74,7 +74,7 @@ impl Queues for Service {
         let Read { value: closing, revision, .. } = self.read_queue(cx, event, |queue, _| queue.closing()).await?;
         let too_early = Rejection::WrongState { detail: "the draw is not due: people can still join early".into() };
         let round = drand::round(closing.ok_or(Failure::Rejected(too_early, revision))?.at);
-        if !self.beacon.has_signed(round, &signature) {
+        if !self.queue.beacon.has_signed(round, &signature) {
             return Err(invalid("/signature", "invalid", &format!("must be the signature of round {round}: see {}", drand::url(round))));
         }
         let draw = self.draw_command(event, Some(signature)).await?;
@@ -199,14 +199,14 @@ impl Queues for Service {
 
     fn check_mail_capacity(&self) -> BackendResult<()> {
         // Thousands may request a code at the same time. Half of the room is for others, who want to log in.
-        if self.links_asked.capacity() > self.links_asked.max_capacity() / 2 { Ok(()) } else { Err(Failure::Overloaded(5000)) }
+        if self.mail.is_half_empty() { Ok(()) } else { Err(Failure::Overloaded(5000)) }
     }
 
     fn mail_queue_code(&self, event: EventId, email: String, code: String) -> BackendResult<()> {
-        let name = self.catalog.read().event(event).map_or_else(String::new, |event| event.name.clone());
+        let name = self.replicas.catalog.read().event(event).map_or_else(String::new, |event| event.name.clone());
         // The browser does not send the part after the # to any server.
         let address: String = form_urlencoded::byte_serialize(email.as_bytes()).collect();
-        let link = format!("{}/event/{event}/wait#email={address}&code={code}", self.links);
+        let link = format!("{}/event/{event}/wait#email={address}&code={code}", self.mail.base_url());
         self.mail_soon(LinkRequest::Written(templates::queue_code(email, &name, &code, &link)))
     }
 
@@ -263,17 +263,17 @@ impl Queues for Service {
 impl Service {
     /// The join lists of this node.
     pub fn lists(&self) -> &Arc<JoinLists> {
-        &self.shared_files.lists
+        self.feed.lists()
     }
 
     /// Whether the join list of an event is still kept.
     pub fn keeps_list(&self, event: EventId) -> bool {
-        self.catalog.read().event(event).is_none_or(|event| is_kept(event, self.clock()))
+        self.replicas.catalog.read().event(event).is_none_or(|event| is_kept(event, self.clock()))
     }
 
     /// When the sale of an event ends. Locks the catalog, so no ledger of events may be locked.
     pub fn sale_end(&self, event: EventId) -> Timestamp {
-        self.catalog.read().event(event).map_or(Timestamp(u64::MAX), Event::sales_end)
+        self.replicas.catalog.read().event(event).map_or(Timestamp(u64::MAX), Event::sales_end)
     }
 
     /// Whether the sale of an event is over.
@@ -283,7 +283,7 @@ impl Service {
     }
 
     /// Whether early joining ends or has ended within [`CLOSE_DELAY`], and the list is still open.
-    pub fn is_closing(&self, event: EventId) -> bool {
+    pub(super) fn is_closing(&self, event: EventId) -> bool {
         let (now, Ok(replica)) = (self.clock(), self.seats(event)) else { return false };
         queue_in(&replica.read(), event).is_ok_and(|(_, queue)| {
             let closes_at = queue.terms().closes_at;
@@ -340,13 +340,13 @@ impl Service {
     }
 
     /// The promise for the draw in the present incarnation of the cluster.
-    pub fn next_commitment(&self, event: EventId) -> BackendResult<Commitment> {
+    pub(super) fn next_commitment(&self, event: EventId) -> BackendResult<Commitment> {
         let incarnation = self.group(self.event_group(event))?.incarnation();
         Ok(Commitment { incarnation, hash: commitment(&self.credentials.draw_secret(event, incarnation)) })
     }
 
     /// The command that performs the draw. Its secret is the promised one. The caller must have checked the signature.
-    pub async fn draw_command(&self, event: EventId, beacon: Option<Signature>) -> BackendResult<QueueCommand> {
+    pub(super) async fn draw_command(&self, event: EventId, beacon: Option<Signature>) -> BackendResult<QueueCommand> {
         let (early, promised) = {
             let ledger = self.seats(event)?.read();
             let (_, queue) = queue_in(&ledger, event)?;
@@ -365,7 +365,7 @@ impl Service {
     }
 
     fn add_to_batch(&self, cx: &Context, event: EventId, person: PersonId) -> Joining<'static> {
-        let joins = self.joins.get(&self.event_group(event)).ok_or(Failure::NotFound("event"));
+        let joins = self.queue.joins.get(&self.event_group(event)).ok_or(Failure::NotFound("event"));
         match joins.and_then(|joins| joins.add(event, person, cx.deadline.into())) {
             Ok(place) => Joining::InBatch(place),
             Err(failure) => Joining::Other(Box::pin(std::future::ready(Err(failure)))),

@@ -28,8 +28,8 @@ enum Due {
 }
 
 pub async fn run(service: Arc<Service>, group: GroupId) {
-    let (Some(replica), Some(handle)) = (service.events.get(&group), service.groups.get(&group)) else { return };
-    let (mut commits, mut payments) = ((0, 0), service.pacer.limited());
+    let (Some(replica), Some(handle)) = (service.replicas.events.get(&group), service.groups.get(&group)) else { return };
+    let (mut commits, mut payments) = ((0, 0), service.payments.pacer().limited());
     loop {
         tokio::time::sleep(PAUSE).await;
         if !leads(&service, group) {
@@ -40,14 +40,14 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
         due.retain(|(event, due)| match due {
             Due::Restored => true,
             Due::Step(_) => !service.is_over(*event),
-            Due::SalesEnd(known) => service.catalog.read().event(*event).is_some_and(|event| event.sales_end() != *known),
+            Due::SalesEnd(known) => service.replicas.catalog.read().event(*event).is_some_and(|event| event.sales_end() != *known),
         });
         if due.is_empty() {
             continue;
         }
         let before = (commits, payments);
         let status = handle.status();
-        (commits, payments) = (slow_of(&status.batches), service.pacer.limited());
+        (commits, payments) = (slow_of(&status.batches), service.payments.pacer().limited());
         // The payment provider may accept fewer payments than people want to make.
         let is_slow = is_slow(before.0, commits) || payments != before.1;
         for (event, due) in due {

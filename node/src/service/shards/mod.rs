@@ -30,8 +30,9 @@ use minicbor::bytes::ByteVec;
 
 use super::Service;
 use super::cluster::readiness::of_replica;
+pub use of_events::Figures;
 pub use of_groups::{GroupMembers, RemoteHistory, blocking_messages};
-pub use of_users::mail_result;
+pub use of_users::{TokenState, mail_result};
 use wire::Streamed;
 
 /// A holder whose replica is older lets the caller try the others first, in milliseconds.
@@ -197,9 +198,9 @@ impl Holder for Service {
     /// A node that is joining may lack data, and one that is removed may stop getting it.
     fn accepts(&self, group: GroupId, insists: bool) -> bool {
         let Some(handle) = self.groups.get(&group).filter(|_| !self.raft.is_stopping()) else { return false };
-        let is_member = match self.catalog.read().members().get(self.node.0) {
+        let is_member = match self.replicas.catalog.read().members().get(self.node.0) {
             Some(member) => matches!(member.state, MemberState::Active | MemberState::Draining),
-            None => !self.founders.is_empty(),
+            None => self.cluster.is_founder(),
         };
         is_member && (handle.age_ms() <= READY_AGE_MS || (insists && of_replica(&handle.status()).is_ok()))
     }

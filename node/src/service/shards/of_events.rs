@@ -25,7 +25,8 @@ use super::wire::Streamed;
 use crate::archive::Unreadable;
 use crate::cluster::inspect::check::{self, Compared};
 use crate::service::archive::reads::unreadable;
-use crate::service::{StepOutcome, read_at};
+use crate::service::payments::reconcile::StepOutcome;
+use crate::service::read_at;
 
 /// How often the outbox is checked while a query waits for it.
 const LOOK_EVERY: Duration = Duration::from_millis(100);
@@ -78,6 +79,30 @@ pub struct MapState {
 /// The numbers of events in memory, of archived ones and of files; the events that are due, and those that are coming back.
 pub type ArchiveCounts = ([usize; 3], Vec<EventId>, Vec<EventId>);
 
+/// The figures of an event in the list of its staff.
+#[derive(Encode, Decode)]
+pub struct Figures {
+    #[n(0)]
+    pub summary: Option<SaleSummary>,
+    /// In minor units.
+    #[n(1)]
+    pub revenue: u64,
+    #[n(2)]
+    pub failed_refunds: usize,
+    #[n(3)]
+    pub open_disputes: usize,
+}
+
+/// What an account has in progress in an event group.
+#[derive(Encode, Decode)]
+pub struct Activity {
+    #[n(0)]
+    pub holds_seats: bool,
+    /// Whether tickets or orders for it wait in the outbox.
+    #[n(1)]
+    pub has_undelivered: bool,
+}
+
 impl Local<'_> {
     pub(super) async fn seats<T>(self, look: impl FnOnce(&SeatLedger) -> T) -> BackendResult<Read<T>> {
         self.service.read(self.cx, self.service.seat_ledger(self.group)?, look).await
@@ -103,10 +128,11 @@ impl Local<'_> {
         .await
     }
 
-    pub(super) async fn figures(self, event: EventId) -> BackendResult<Read<(Option<SaleSummary>, u64, (usize, usize))>> {
+    pub(super) async fn figures(self, event: EventId) -> BackendResult<Read<Figures>> {
         self.seats(|ledger| {
             let revenue = ledger.event(event).map(EventSale::revenue).or_else(|| Some(ledger.stubs().archived(event)?.revenue));
-            (ledger.summary(event), revenue.unwrap_or(0), ledger.open_incidents(event))
+            let (failed_refunds, open_disputes) = ledger.open_incidents(event);
+            Figures { summary: ledger.summary(event), revenue: revenue.unwrap_or(0), failed_refunds, open_disputes }
         })
         .await
     }
@@ -230,10 +256,10 @@ impl Local<'_> {
         Ok(found.map(|entries| entries.into_iter().map(|(event, entry)| (event, entry, self.service.is_over(event))).collect()))
     }
 
-    pub(super) async fn activity(self, user: UserId) -> BackendResult<Read<(bool, bool)>> {
+    pub(super) async fn activity(self, user: UserId) -> BackendResult<Read<Activity>> {
         self.seats(|ledger| {
-            let is_changing = ledger.undelivered(user).iter().any(|record| matches!(record, Delivery::Ticket(_) | Delivery::Order(_)));
-            (ledger.events().any(|sale| sale.user_count(user).held > 0), is_changing)
+            let has_undelivered = ledger.undelivered(user).iter().any(|record| matches!(record, Delivery::Ticket(_) | Delivery::Order(_)));
+            Activity { holds_seats: ledger.events().any(|sale| sale.user_count(user).held > 0), has_undelivered }
         })
         .await
     }
@@ -267,7 +293,7 @@ impl Local<'_> {
     pub(super) async fn reconcile_all(self) -> BackendResult<Read<Option<u64>>> {
         let attempts = self.seats(|ledger| ledger.open_attempts(usize::MAX, usize::MAX)).await?.value;
         let count = attempts.len() as u64;
-        self.done((!self.service.provider.takes_payments() || self.service.reconcile_open(attempts).await.is_ok()).then_some(count))
+        self.done((!self.service.payments.takes_payments() || self.service.reconcile_open(attempts).await.is_ok()).then_some(count))
     }
 
     pub(super) async fn pending_refund(self, from: RefundId) -> BackendResult<Read<Option<(RefundId, EventId, OrderId, String)>>> {
@@ -313,7 +339,7 @@ impl Local<'_> {
 
     pub(super) async fn copy_file(self, file: ListedFile, to: u64) -> BackendResult<Read<bool>> {
         self.done(match self.service.archive_file(file).await {
-            Ok(_) => self.service.archive.copy_to(NodeId(to), file.id, COPY_TIME).await,
+            Ok(_) => self.service.archive.files().copy_to(NodeId(to), file.id, COPY_TIME).await,
             // No node takes this file with it when it leaves.
             Err(Unreadable::Lost) => true,
             Err(Unreadable::NoResponse) => false,

@@ -80,7 +80,7 @@ impl Local<'_> {
         match self.service.counts.kind(self.group) {
             Some(GroupKind::Events) => self.seats(|ledger| is_new(ledger.requests())).await,
             Some(GroupKind::Users) => self.accounts(|ledger| is_new(ledger.requests())).await,
-            _ => self.service.read(self.cx, &self.service.catalog, |catalog| is_new(catalog.requests())).await,
+            _ => self.service.read(self.cx, &self.service.replicas.catalog, |catalog| is_new(catalog.requests())).await,
         }
     }
 

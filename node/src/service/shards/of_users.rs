@@ -5,6 +5,7 @@ use boxoffice_ledger::accounts::{Account, AccountLedger, ClusterIdentity, Notice
 use boxoffice_ledger::ids::{EventId, OrderId, Request, SessionId, UserId};
 use boxoffice_ledger::model::tickets::TicketRecord;
 use boxoffice_ledger::time::{Now, Timestamp};
+use minicbor::{Decode, Encode};
 
 use super::Local;
 use crate::cluster::inspect::check::{self, Compared, Expected};
@@ -28,28 +29,45 @@ pub fn mail_result(answer: BackendResult<Read<Result<bool, MailError>>>) -> Resu
     })
 }
 
+/// What a replica knows about an access token and its account.
+#[derive(Encode, Decode)]
+pub struct TokenState {
+    /// `None` if the replica cannot tell.
+    #[n(0)]
+    pub is_valid: Option<bool>,
+    /// `None` without an account.
+    #[n(1)]
+    pub email_confirmed: Option<bool>,
+}
+
+/// Who an account belongs to.
+#[derive(Encode, Decode)]
+pub struct Contact {
+    #[n(0)]
+    pub user: UserId,
+    #[n(1)]
+    pub name: String,
+    #[n(2)]
+    pub email: String,
+}
+
 impl Local<'_> {
     pub(super) async fn accounts<T>(self, look: impl FnOnce(&AccountLedger) -> T) -> BackendResult<Read<T>> {
-        self.service.read(self.cx, self.service.accounts(self.group)?, look).await
+        self.service.read(self.cx, self.service.account_ledger(self.group)?, look).await
     }
 
-    pub(super) async fn standing(
-        self,
-        user: UserId,
-        version: u32,
-        session: Option<SessionId>,
-    ) -> BackendResult<Read<(Option<bool>, Option<bool>)>> {
+    pub(super) async fn token_state(self, user: UserId, version: u32, session: Option<SessionId>) -> BackendResult<Read<TokenState>> {
         self.accounts(|ledger| {
             // An account that is being erased may have been reopened since.
             let Some(account) = ledger.user(user).filter(|account| account.erasure.is_none()) else {
-                return (ledger.is_erased(user).then_some(false), None);
+                return TokenState { is_valid: ledger.is_erased(user).then_some(false), email_confirmed: None };
             };
             let is_valid = match session {
                 _ if account.version > version => Some(false),
                 Some(session) if account.session(session, ledger.at()).is_none() => None,
                 _ => Some(true),
             };
-            (is_valid, Some(account.email_confirmed))
+            TokenState { is_valid, email_confirmed: Some(account.email_confirmed) }
         })
         .await
     }
@@ -75,13 +93,13 @@ impl Local<'_> {
         self.accounts(|ledger| ledger.identity().clone()).await
     }
 
-    pub(super) async fn people(self, users: Vec<UserId>) -> BackendResult<Read<Vec<(UserId, String, String)>>> {
+    pub(super) async fn people(self, users: Vec<UserId>) -> BackendResult<Read<Vec<Contact>>> {
         let (position, mut people) = (self.position().await?, Vec::with_capacity(users.len()));
         for batch in users.chunks(PEOPLE_BATCH) {
             {
-                let accounts = self.service.accounts(self.group)?.read();
+                let accounts = self.service.account_ledger(self.group)?.read();
                 let known = batch.iter().filter_map(|&user| accounts.user(user));
-                people.extend(known.map(|account| (account.id, account.name.clone(), account.email.to_string())));
+                people.extend(known.map(|known| Contact { user: known.id, name: known.name.clone(), email: known.email.to_string() }));
             }
             tokio::task::yield_now().await;
         }
@@ -129,7 +147,7 @@ impl Local<'_> {
 
     pub(super) async fn mail_guest(self, guest: Account) -> BackendResult<Read<Result<bool, MailError>>> {
         let message = self.service.guest_email(self.cx, &guest, templates::ASKED, 0).await?;
-        self.mailed(self.service.mailer.send(message).await.map(|()| true))
+        self.mailed(self.service.mail.send(message).await.map(|()| true))
     }
 
     fn mailed(self, sent: Result<bool, SendError>) -> BackendResult<Read<Result<bool, MailError>>> {

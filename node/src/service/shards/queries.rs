@@ -4,7 +4,7 @@
 use boxoffice_api::backend::{BackendResult, Read};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{Account, ClusterIdentity, Notice, Pointer};
-use boxoffice_ledger::command::{Delivery, SaleSummary};
+use boxoffice_ledger::command::Delivery;
 use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, Request, SessionId, TicketId, UserId};
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::change::ChangeId;
@@ -20,13 +20,14 @@ use boxoffice_ledger::time::{Steady, Timestamp};
 use boxoffice_raft::peers::calls::Answer;
 use minicbor::bytes::ByteVec;
 
-use super::of_events::{ArchiveCounts, MapState, SaleFacts};
+use super::of_events::{Activity, ArchiveCounts, Figures, MapState, SaleFacts};
 use super::of_groups::{GroupMembers, SnapshotHead};
-use super::of_users::{AccountState, MailError};
+use super::of_users::{AccountState, Contact, MailError, TokenState};
 use super::wire::{self, Streamed};
 use super::{Ask, Local, WireHeaders, WireResponse};
 use crate::cluster::inspect::check::{Compared, Expected};
-use crate::service::{Service, StepOutcome};
+use crate::service::Service;
+use crate::service::payments::reconcile::StepOutcome;
 
 /// `NUMBER [once] fn NAME(ARGUMENTS) -> REPLY;`. A query is repeated at another holder if its answer is lost, unless it is marked `once`.
 macro_rules! queries {
@@ -90,8 +91,7 @@ queries! {
     /// Index, term, node and payload of log entries from `first` on, up to the revision of the context. `None` if they are purged.
     14 fn entries(first: u64, end: u64, bytes_max: usize) -> Read<Option<Vec<(u64, u64, u64, ByteVec)>>>;
 
-    /// Whether a token of this version and session is valid (`None` = the replica cannot tell), and whether the address is confirmed.
-    20 fn standing(user: UserId, version: u32, session: Option<SessionId>) -> Read<(Option<bool>, Option<bool>)>;
+    20 fn token_state(user: UserId, version: u32, session: Option<SessionId>) -> Read<TokenState>;
     21 fn account(user: UserId) -> Read<AccountState>;
     /// The account that still has this as its first address, or else the pointer to another one.
     22 fn address(email: String) -> Read<(Option<Account>, Option<Pointer>)>;
@@ -99,7 +99,7 @@ queries! {
     23 fn password_wait(name: String) -> Read<Option<Timestamp>>;
     24 fn identity() -> Read<ClusterIdentity>;
     /// The names and addresses of those of these accounts that exist.
-    25 fn people(users: Vec<UserId>) -> Read<Vec<(UserId, String, String)>>;
+    25 fn people(users: Vec<UserId>) -> Read<Vec<Contact>>;
     26 fn staff() -> Read<Vec<Account>>;
     /// The newest guests who have bought with an address.
     27 fn guests_at(email: String, limit: usize) -> Read<Vec<Account>>;
@@ -122,8 +122,7 @@ queries! {
     36 fn reply_exists(request: Request) -> Read<bool>;
 
     40 fn sale(event: EventId) -> Read<Option<SaleFacts>>;
-    /// The summary, the revenue, and the numbers of failed refunds and open disputes.
-    41 fn figures(event: EventId) -> Read<(Option<SaleSummary>, u64, (usize, usize))>;
+    41 fn figures(event: EventId) -> Read<Figures>;
     /// The states of the seats; `None` if the replica has applied nothing after this index.
     42 fn seat_states(event: EventId, after: Option<u64>) -> Read<Option<MapState>>;
     43 fn plan_exists(plan: PlanHash) -> Read<bool>;
@@ -154,8 +153,7 @@ queries! {
     56 fn addressed_to(email: String) -> Read<Vec<(EventId, TicketId)>>;
     /// The entries of an account in waiting lists, each with whether its sale is over.
     57 fn waitlists(user: UserId) -> Read<Vec<(EventId, WaitlistView, bool)>>;
-    /// Whether an account holds seats, and whether tickets or orders for it wait in the outbox.
-    58 fn activity(user: UserId) -> Read<(bool, bool)>;
+    58 fn activity(user: UserId) -> Read<Activity>;
     /// Brings an archived event back.
     59 fn recall(event: EventId) -> Read<()>;
     /// Waits until everything that is in the outbox now has been delivered.

@@ -28,7 +28,7 @@ impl Tickets for Service {
         let after = cursor.map(|text| OrderId::parse(text).map_err(|_| bad_cursor())).transpose()?;
         let group = self.user_group(caller.user);
         let own = |ledger: &AccountLedger| ledger.orders_of(caller.user, after).take(limit + 1).collect::<Vec<_>>();
-        let orders = self.read(cx, self.accounts(group)?, own).await?;
+        let orders = self.read(cx, self.account_ledger(group)?, own).await?;
         Ok(orders.map(|orders| page_of(orders, limit, |order| order.id.to_string())))
     }
 
@@ -48,7 +48,7 @@ impl Tickets for Service {
         let (revision, age_ms) = self.fresh(cx, group).await?;
         waiting.retain(|ticket| self.fits(ticket, filter));
         let (delivered, waiting) = {
-            let accounts = self.accounts(group)?.read();
+            let accounts = self.account_ledger(group)?.read();
             let delivered = accounts.tickets_of(caller.user, after).filter(|ticket| self.fits(ticket, filter)).take(limit + 1).collect();
             let waiting: Vec<TicketRecord> = waiting
                 .into_iter()
@@ -114,7 +114,7 @@ impl Service {
             return false;
         }
         let Some(when) = filter.when else { return true };
-        let catalog = self.catalog.read();
+        let catalog = self.replicas.catalog.read();
         let Some(event) = catalog.event(ticket.event) else { return when == When::Upcoming };
         let over = event.doors().1 <= self.clock();
         over == (when == When::Past)
@@ -123,7 +123,7 @@ impl Service {
     /// Reads a ticket from its event's group when the user's group does not have it yet.
     async fn find_own_ticket(&self, cx: Context, caller: Caller, id: TicketId) -> BackendResult<Read<TicketView>> {
         let group = self.user_group(caller.user);
-        let accounts = self.accounts(group)?;
+        let accounts = self.account_ledger(group)?;
         let issuing = self.counts.of_event_slot(id.slot().number());
         let waiting = self.undelivered_in(cx, issuing, caller.user).await.map(|waiting| waiting.map(|tickets| newest_of(id, tickets)));
         let (Read { value: ticket, revision, age_ms }, pending) =
@@ -180,7 +180,7 @@ impl Service {
     /// Adds the code, if the ticket admits. Only its owner may see the result.
     pub fn with_code(&self, mut view: TicketView) -> TicketView {
         if let Some(EventView { event, venue, .. }) = view.event.as_ref().filter(|_| admits(view.state)) {
-            view.code = Some(self.keyring.sign(&Pass::of(&view.ticket, event.doors())));
+            view.code = Some(self.tickets.keyring.sign(&Pass::of(&view.ticket, event.doors())));
             view.has_pdf = pdf::can_print(&view.ticket, event, venue);
         }
         view

@@ -103,7 +103,7 @@ async fn round(service: &Service, group: GroupId, turn: &mut Cursor) -> Option<u
 
 /// The waiting records of the user groups whose turn it is.
 fn take(service: &Service, group: GroupId, turn: &mut Cursor) -> Vec<Payload> {
-    let Some(replica) = service.events.get(&group) else { return Vec::new() };
+    let Some(replica) = service.replicas.events.get(&group) else { return Vec::new() };
     let ledger = replica.read();
     let outbox = ledger.outbox();
     let receiver = |target: u32| service.user_slot_group(Slot::new((target & 0xfff) as u16));

@@ -157,7 +157,7 @@ impl Gates for Service {
     }
 
     fn ticket_keys(&self) -> Vec<TicketKey> {
-        self.keyring.public().map(|(id, public)| TicketKey { id, public }).collect()
+        self.tickets.keyring.public().map(|(id, public)| TicketKey { id, public }).collect()
     }
 }
 
@@ -167,7 +167,7 @@ impl Service {
         match shown {
             Shown::Ticket(ticket) => Some(Claim { event: event?, ticket: *ticket, epoch: 0 }),
             Shown::Code(code) => {
-                let pass = self.keyring.verify(&from_keyboard_input(code))?;
+                let pass = self.tickets.keyring.verify(&from_keyboard_input(code))?;
                 Some(Claim { event: pass.event, ticket: pass.ticket, epoch: pass.epoch })
             }
         }
@@ -189,7 +189,8 @@ impl Service {
         event: EventId,
         lets: fn(&Gate, Option<UserId>) -> bool,
     ) -> BackendResult<(EventView, Option<UserId>)> {
-        let view = self.find(cx, &self.catalog, |catalog| self.listing(catalog, event)).await?.ok_or(Failure::NotFound("event"))?.value;
+        let view =
+            self.find(cx, &self.replicas.catalog, |catalog| self.listing(catalog, event)).await?.ok_or(Failure::NotFound("event"))?.value;
         if self.may_manage(caller, &view.event) {
             return Ok((view, None));
         }
@@ -207,7 +208,7 @@ impl Service {
         let Some(user) = user else { return String::new() };
         let cx = Context { freshness: Freshness::Local, deadline: cx.deadline.min(Instant::now() + INITIALS_TIME), ..cx };
         let found = self.ask_user(cx, user).people(vec![user]).await.ok().and_then(|mut people| people.value.pop());
-        let name = found.map(|(_, name, _)| name).unwrap_or_default();
+        let name = found.map(|contact| contact.name).unwrap_or_default();
         name.split_whitespace().filter_map(|word| word.chars().next()).take(3).flat_map(char::to_uppercase).collect()
     }
 }

@@ -120,7 +120,7 @@ impl Service {
 
     /// Why a ticket cannot get a new code, for an account with this version; `None` if it can.
     fn reissue_error(&self, ticket: &TicketRecord, version: u32) -> Option<&'static str> {
-        let (entry, doors) = self.catalog.read().event(ticket.event).map(|event| (event.terms.entry, event.doors()))?;
+        let (entry, doors) = self.replicas.catalog.read().event(ticket.event).map(|event| (event.terms.entry, event.doors()))?;
         let now = self.clock();
         // An offline gate may have admitted the old code. Organisers avoid that risk by ending transfers.
         let is_final = !entry.transfer || entry.transfer_until.is_some_and(|until| now >= until);

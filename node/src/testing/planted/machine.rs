@@ -31,7 +31,7 @@ use boxoffice_raft::testing::planted::has;
 use bytes::Bytes;
 
 use crate::replica::Replica;
-use crate::start::Replicas;
+use crate::replica::Replicas;
 
 pub fn wrap(replicas: &Replicas, machines: Machines) -> Machines {
     let (events, users) = (replicas.events.clone(), replicas.users.clone());

@@ -25,7 +25,7 @@ use boxoffice_raft::state_machine::Machines;
 use parking_lot::Mutex;
 
 use crate::payments::PaymentProvider;
-use crate::start::Replicas;
+use crate::replica::Replicas;
 use provider::PlantedProvider;
 
 /// Wraps the state machines of a node and its payment provider.
