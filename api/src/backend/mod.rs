@@ -43,12 +43,15 @@ pub use cluster::metrics::*;
 pub use cluster::status::*;
 pub use media::*;
 pub use payments::orders::*;
+pub use payments::pay::*;
 pub use payments::records::*;
+pub use payments::refund::*;
 pub use payments::types::*;
 pub use queue::*;
 pub use shards::*;
 pub use tickets::my_tickets::*;
 pub use tickets::scan::*;
+pub use tickets::transfer::*;
 pub use tickets::types::*;
 pub use types::*;
 
@@ -58,11 +61,12 @@ pub trait Backend:
     + Catalog
     + Booking
     + Orders
+    + Refunds
     + Records
     + Tickets
     + Transfers
     + Gates
-    + Checkout
+    + Payments
     + PaymentMessages
     + PaymentRecords
     + Diagnostics

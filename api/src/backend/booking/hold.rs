@@ -1,12 +1,11 @@
-//! Holds and their payment.
+//! Holds: seats that are set aside while a buyer pays.
 
 use async_trait::async_trait;
 use boxoffice_ledger::command::Choice;
 use boxoffice_ledger::ids::{EventId, HoldId};
-use boxoffice_ledger::model::orders::Tender;
 use boxoffice_ledger::outcome::HoldInfo;
 
-use crate::backend::{BackendResult, Caller, Context, HoldView, Payment, Person, Read, SaleRound, WriteContext, Written};
+use crate::backend::{BackendResult, Caller, Context, HoldView, Read, SaleRound, WriteContext, Written};
 
 /// What a buyer wants to hold, and on which terms.
 #[derive(Clone, Debug)]
@@ -22,13 +21,6 @@ pub struct HoldInput {
     pub has_entered: bool,
     /// Whether the caller holds the seats at the box office. They must manage the event.
     pub is_in_person: bool,
-}
-
-/// A sale at the box office.
-#[derive(Clone, Debug)]
-pub struct InPersonSale {
-    pub tender: Tender,
-    pub buyer: Person,
 }
 
 #[async_trait]
@@ -50,19 +42,4 @@ pub trait Booking: Send + Sync + 'static {
     ) -> BackendResult<Written<HoldInfo>>;
     async fn extend_hold(&self, write: WriteContext, event: EventId, hold: HoldId) -> BackendResult<Written<HoldInfo>>;
     async fn release_hold(&self, write: WriteContext, event: EventId, hold: HoldId) -> BackendResult<Written<HoldInfo>>;
-}
-
-/// Payment of holds.
-#[async_trait]
-pub trait Checkout: Send + Sync + 'static {
-    /// Pays a hold. `method` is a token of the payment provider. It is ignored if the total is zero, and empty if the caller sent none.
-    async fn pay(&self, write: WriteContext, event: EventId, hold: HoldId, method: String) -> BackendResult<Written<Payment>>;
-    /// Sells a hold of the caller, who must manage the event, to a new guest.
-    async fn sell_in_person(
-        &self,
-        write: WriteContext,
-        event: EventId,
-        hold: HoldId,
-        sale: InPersonSale,
-    ) -> BackendResult<Written<Payment>>;
 }

@@ -1,5 +1,7 @@
 //! Payments, orders, refunds and takings.
 
 pub mod orders;
+pub mod pay;
 pub mod records;
+pub mod refund;
 pub mod types;

@@ -1,16 +1,12 @@
-//! Orders, refunds and messages of the payment provider.
+//! Orders, and messages of the payment provider.
 
 use async_trait::async_trait;
 use boxoffice_ledger::ids::{EventId, OrderId};
 
-use crate::backend::{
-    BackendResult, Caller, Context, OrderView, Page, PaymentRecord, Read, RefundInput, RefundView, SaleStatus, WriteContext, Written,
-};
+use crate::backend::{BackendResult, Caller, Context, OrderView, Page, PaymentRecord, Read, SaleStatus};
 
 #[async_trait]
 pub trait Orders: Send + Sync + 'static {
-    /// Refunds an order or some of its tickets. The event's refund policy applies to the buyer, but not to staff of the event.
-    async fn refund(&self, write: WriteContext, order: OrderId, input: RefundInput) -> BackendResult<Written<RefundView>>;
     /// The state of a sale, for the event's coordinator.
     async fn sale_status(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<SaleStatus>>;
     /// An order of the caller, or of an event of the caller.

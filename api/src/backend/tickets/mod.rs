@@ -2,4 +2,5 @@
 
 pub mod my_tickets;
 pub mod scan;
+pub mod transfer;
 pub mod types;

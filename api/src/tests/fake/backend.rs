@@ -177,7 +177,7 @@ impl Booking for Fake {
 }
 
 #[async_trait]
-impl Orders for Fake {
+impl Refunds for Fake {
     async fn refund(&self, write: WriteContext, order: OrderId, input: RefundInput) -> BackendResult<Written<RefundView>> {
         let WriteContext { request, .. } = write;
         self.enter("refund")?;
@@ -197,7 +197,10 @@ impl Orders for Fake {
             provider_id: None,
         })
     }
+}
 
+#[async_trait]
+impl Orders for Fake {
     async fn sale_status(&self, cx: Context, _: Caller, event: EventId) -> BackendResult<Read<SaleStatus>> {
         self.enter("sale_status")?;
         self.known(event)?;
@@ -336,7 +339,7 @@ impl Transfers for Fake {
 }
 
 #[async_trait]
-impl Checkout for Fake {
+impl Payments for Fake {
     async fn sell_in_person(&self, write: WriteContext, event: EventId, hold: HoldId, _: InPersonSale) -> BackendResult<Written<Payment>> {
         self.pay(write, event, hold, "pm_test_ok".into()).await
     }

@@ -1,69 +1,21 @@
-//! Orders as buyers and staff see them, and requests for refunds.
+//! Orders as buyers and staff see them.
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    AttemptView, BackendResult, Caller, Context, DisputeView, Failure, Freshness, Incidents, OrderView, Orders, Progress, Read,
-    RefundCounts, RefundInput, RefundView, SaleStage, SaleStatus, WriteContext, Written,
+    AttemptView, BackendResult, Caller, Context, DisputeView, Failure, Incidents, OrderView, Orders, Progress, Read, RefundCounts,
+    RefundView, SaleStage, SaleStatus,
 };
 use boxoffice_api::wire::{CurrencyCode, Named, Rfc3339, Text, money};
-use boxoffice_ledger::command::{MoneyCommand, Role, SeatCommand};
-use boxoffice_ledger::ids::{EventId, OrderId, RefundId, Request, TicketId};
-use boxoffice_ledger::model::orders::Actor;
+use boxoffice_ledger::command::Role;
+use boxoffice_ledger::ids::{EventId, OrderId, TicketId};
 use boxoffice_ledger::model::orders::{Attempt, DisputeState, Order, Refund, Takings};
 use boxoffice_ledger::money::Currency;
-use boxoffice_ledger::outcome::SeatOutcome;
-use boxoffice_ledger::seats::SeatLedger;
-use boxoffice_ledger::time::Timestamp;
 
-use crate::new_id;
+use crate::service::Service;
 use crate::service::archive::reads::FoundOrder;
-use crate::service::{Service, audited, refused};
 
 #[async_trait]
 impl Orders for Service {
-    /// The ledger decides by the event's refund policy, and calculates the amount. The worker sends the refund to the provider.
-    async fn refund(&self, write: WriteContext, order: OrderId, input: RefundInput) -> BackendResult<Written<RefundView>> {
-        let WriteContext { cx, caller, request } = write;
-        let FoundOrder { event, currency, order: known } = self.order_of(cx, caller, order).await?.value;
-        let needs_staff = input.staff || input.block || input.amount.is_some() || input.paid_elsewhere;
-        let actor = if known.user == caller.user && !needs_staff {
-            Actor::User(caller.user)
-        } else {
-            self.check_staff(cx, caller, event).await?;
-            Actor::Staff(caller.user)
-        };
-        let refund = refund_of(request, event);
-        let command = SeatCommand::Money(if input.paid_elsewhere {
-            MoneyCommand::PaidElsewhere { request, event, order, refund, staff: caller.user, reason: input.reason }
-        } else {
-            MoneyCommand::Refund {
-                request,
-                event,
-                order,
-                refund,
-                tickets: input.tickets,
-                amount: input.amount,
-                actor,
-                reason: input.reason,
-                block: input.block,
-                until: self.refunds_until(event),
-                step: self.payable_totals(currency).total_step,
-            }
-        });
-        let command = if let Actor::Staff(_) = actor { SeatCommand::Audited(audited(cx, caller, command)) } else { command };
-        let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
-        boxoffice_raft::crash_point!("saga.after_refund_begin");
-        match &applied.outcome {
-            SeatOutcome::Voided { .. } => (),
-            SeatOutcome::Rejected(rejection) => return refused(rejection.clone(), applied.revision, applied.replayed),
-            _ => return Err(Failure::Unknown),
-        }
-        // This node may not have applied the write yet.
-        let found = self.find_order(Context { freshness: Freshness::Linearizable, ..cx }, order, Some(known.user)).await.ok().flatten();
-        let view = found.and_then(|found| Some(refund_view(order, found.value.order.refund(refund)?, currency)));
-        Ok(applied.written(view.ok_or(Failure::Unknown)?))
-    }
-
     async fn sale_status(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<SaleStatus>> {
         let known = self.own_event(cx, caller, event).await?;
         let (end, tax_bps) = (known.sales_end(), known.tax_bps.unwrap_or(0));
@@ -128,12 +80,6 @@ impl Orders for Service {
 }
 
 impl Service {
-    /// The deadline for buyers' refunds. The sale's own policy counts, because it can be better than that in the catalog.
-    fn refunds_until(&self, event: EventId) -> Option<Timestamp> {
-        let policy = self.seats(event).ok()?.read().event(event).map(|sale| sale.terms().refunds);
-        self.replicas.catalog.read().event(event).and_then(|event| event.refunds_until(&policy.unwrap_or(event.terms.refunds)))
-    }
-
     /// An order of an event that the caller manages.
     pub(super) async fn managed_order(&self, cx: Context, caller: Caller, order: OrderId) -> BackendResult<FoundOrder> {
         let found = self.find_order(cx, order, None).await?.ok_or(Failure::NotFound("order"))?.value;
@@ -142,7 +88,7 @@ impl Service {
     }
 
     /// An order that the caller may see.
-    async fn order_of(&self, cx: Context, caller: Caller, order: OrderId) -> BackendResult<Read<FoundOrder>> {
+    pub(super) async fn order_of(&self, cx: Context, caller: Caller, order: OrderId) -> BackendResult<Read<FoundOrder>> {
         let found = self.find_order(cx, order, Some(caller.user)).await?.ok_or(Failure::NotFound("order"))?;
         if found.value.order.user != caller.user {
             self.check_staff(cx, caller, found.value.event).await?;
@@ -151,7 +97,7 @@ impl Service {
     }
 
     /// Fails with "not found" if the caller is not staff of the event, so that the response does not reveal the order.
-    async fn check_staff(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<()> {
+    pub(super) async fn check_staff(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<()> {
         if caller.role < Role::Coordinator {
             return Err(Failure::NotFound("order"));
         }
@@ -217,9 +163,4 @@ fn disputes(order: &Order, currency: Currency) -> Vec<DisputeView> {
         opened_at: Rfc3339(dispute.opened_at),
     };
     order.disputes.iter().map(view).collect()
-}
-
-/// The id of the refund that a request starts. It is derived from the request's id, so a retry finds the same refund.
-fn refund_of(request: Request, event: EventId) -> RefundId {
-    RefundId(new_id::in_slot(request.id.0, event.slot()))
 }

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    BackendResult, Booking, Caller, Checkout, Context, Failure, Freshness, HoldView, InPersonSale, Payment, Progress, Revision,
+    BackendResult, Booking, Caller, Context, Failure, Freshness, HoldView, InPersonSale, Payment, Payments, Progress, Revision,
     WriteContext, Written,
 };
 use boxoffice_cluster_config::request_tag::LOG_TARGET;
@@ -67,7 +67,7 @@ impl ActivePayment {
 }
 
 #[async_trait]
-impl Checkout for Service {
+impl Payments for Service {
     async fn pay(&self, write: WriteContext, event: EventId, hold: HoldId, method: String) -> BackendResult<Written<Payment>> {
         let WriteContext { cx, caller, request } = write;
         check_same_slot(event, hold)?;

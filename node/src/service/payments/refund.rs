@@ -1,24 +1,87 @@
-//! Sends refunds to the provider, and records the refunds and disputes that the provider has.
+//! Accepts requests for refunds, sends them to the provider, and records the refunds and disputes that the provider has.
 //!
 //! Every request for a refund starts by listing the payment's refunds. So a refund that the provider has already is never created again,
 //! even if the provider has forgotten its key, and refunds that others made there are taken into account. The key only has to protect
 //! requests that overlap.
 
+use async_trait::async_trait;
+use boxoffice_api::backend::{BackendResult, Context, Failure, Freshness, RefundInput, RefundView, Refunds, WriteContext, Written};
 use boxoffice_ledger::command::{MoneyCommand, SeatCommand};
-use boxoffice_ledger::ids::{EventId, OrderId, RefundId, UserId};
+use boxoffice_ledger::ids::{EventId, OrderId, RefundId, Request, UserId};
 use boxoffice_ledger::limits::REPORTS_MAX;
-use boxoffice_ledger::model::orders::{DisputeState, OpenRefund, RefundReport};
+use boxoffice_ledger::model::orders::{Actor, DisputeState, OpenRefund, RefundReport};
 use boxoffice_ledger::money::{Currency, Money};
 use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::RefundState;
+use boxoffice_ledger::time::Timestamp;
 use boxoffice_raft::crash_point;
 
+use super::orders::refund_view;
 use super::reconcile::StepOutcome;
+use crate::new_id;
 use crate::payments::{DisputeReport, NewRefund, NoResponse, Origin, ProviderStatus, Refunding};
-use crate::service::{Service, context_of_system};
+use crate::service::archive::reads::FoundOrder;
+use crate::service::{Service, audited, context_of_system, refused};
+
+#[async_trait]
+impl Refunds for Service {
+    /// The ledger decides by the event's refund policy, and calculates the amount. The worker sends the refund to the provider.
+    async fn refund(&self, write: WriteContext, order: OrderId, input: RefundInput) -> BackendResult<Written<RefundView>> {
+        let WriteContext { cx, caller, request } = write;
+        let FoundOrder { event, currency, order: known } = self.order_of(cx, caller, order).await?.value;
+        let needs_staff = input.staff || input.block || input.amount.is_some() || input.paid_elsewhere;
+        let actor = if known.user == caller.user && !needs_staff {
+            Actor::User(caller.user)
+        } else {
+            self.check_staff(cx, caller, event).await?;
+            Actor::Staff(caller.user)
+        };
+        let refund = refund_of(request, event);
+        let command = SeatCommand::Money(if input.paid_elsewhere {
+            MoneyCommand::PaidElsewhere { request, event, order, refund, staff: caller.user, reason: input.reason }
+        } else {
+            MoneyCommand::Refund {
+                request,
+                event,
+                order,
+                refund,
+                tickets: input.tickets,
+                amount: input.amount,
+                actor,
+                reason: input.reason,
+                block: input.block,
+                until: self.refunds_until(event),
+                step: self.payable_totals(currency).total_step,
+            }
+        });
+        let command = if let Actor::Staff(_) = actor { SeatCommand::Audited(audited(cx, caller, command)) } else { command };
+        let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
+        crash_point!("saga.after_refund_begin");
+        match &applied.outcome {
+            SeatOutcome::Voided { .. } => (),
+            SeatOutcome::Rejected(rejection) => return refused(rejection.clone(), applied.revision, applied.replayed),
+            _ => return Err(Failure::Unknown),
+        }
+        // This node may not have applied the write yet.
+        let found = self.find_order(Context { freshness: Freshness::Linearizable, ..cx }, order, Some(known.user)).await.ok().flatten();
+        let view = found.and_then(|found| Some(refund_view(order, found.value.order.refund(refund)?, currency)));
+        Ok(applied.written(view.ok_or(Failure::Unknown)?))
+    }
+}
+
+/// The id of the refund that a request starts. It is derived from the request's id, so a retry finds the same refund.
+fn refund_of(request: Request, event: EventId) -> RefundId {
+    RefundId(new_id::in_slot(request.id.0, event.slot()))
+}
 
 impl Service {
+    /// The deadline for buyers' refunds. The sale's own policy counts, because it can be better than that in the catalog.
+    fn refunds_until(&self, event: EventId) -> Option<Timestamp> {
+        let policy = self.seats(event).ok()?.read().event(event).map(|sale| sale.terms().refunds);
+        self.replicas.catalog.read().event(event).and_then(|event| event.refunds_until(&policy.unwrap_or(event.terms.refunds)))
+    }
+
     /// Runs the next step of a refund that the provider is not known to have.
     pub(super) async fn send_refund(&self, open: &OpenRefund) -> StepOutcome {
         self.try_refund(open).await.unwrap_or(StepOutcome::NoResponse)

@@ -1,0 +1,28 @@
+//! Paying a hold, online or at the box office.
+
+use async_trait::async_trait;
+use boxoffice_ledger::ids::{EventId, HoldId};
+use boxoffice_ledger::model::orders::Tender;
+
+use crate::backend::{BackendResult, Payment, Person, WriteContext, Written};
+
+/// A sale at the box office.
+#[derive(Clone, Debug)]
+pub struct InPersonSale {
+    pub tender: Tender,
+    pub buyer: Person,
+}
+
+#[async_trait]
+pub trait Payments: Send + Sync + 'static {
+    /// Pays a hold. `method` is a token of the payment provider. It is ignored if the total is zero, and empty if the caller sent none.
+    async fn pay(&self, write: WriteContext, event: EventId, hold: HoldId, method: String) -> BackendResult<Written<Payment>>;
+    /// Sells a hold of the caller, who must manage the event, to a new guest.
+    async fn sell_in_person(
+        &self,
+        write: WriteContext,
+        event: EventId,
+        hold: HoldId,
+        sale: InPersonSale,
+    ) -> BackendResult<Written<Payment>>;
+}
