@@ -12,7 +12,7 @@ fn the_pages_modules_pass_their_tests() {
     if !has_program("node") {
         return skip("node", "install Node.js");
     }
-    let output = Command::new("node").args(["--test", "api/page/test/"]).current_dir(source_tree()).output().expect("node runs");
+    let output = Command::new("node").args(["--test", "web/test/"]).current_dir(source_tree()).output().expect("node runs");
     let text = String::from_utf8_lossy(&output.stdout);
     assert!(output.status.success(), "{text}\n{}", String::from_utf8_lossy(&output.stderr));
     assert!(!text.contains("# tests 0") && !text.contains("tests 0\n"), "no test was found: {text}");
@@ -29,11 +29,11 @@ fn a_skipped_test_says_what_to_install() {
 
 /// The folder of the browser tests, if they can run here.
 fn browser_tests() -> Option<PathBuf> {
-    let folder = source_tree().join("tests/browser");
+    let folder = source_tree().join("web");
     if !has_program("chromium") || !has_program("node") {
-        skip("chromium", "install Node.js and Chromium, then run npm ci in tests/browser");
+        skip("chromium", "install Node.js and Chromium, then run npm ci in web");
     } else if !folder.join("node_modules").exists() {
-        skip("chromium", "run npm ci in tests/browser");
+        skip("chromium", "run npm ci in web");
     } else {
         return Some(folder);
     }
@@ -41,7 +41,7 @@ fn browser_tests() -> Option<PathBuf> {
 }
 
 /// One test with one cluster, so that only one browser runs at a time. Its node holds only the catalog, so it needs the others for nearly
-/// everything. `tests/browser/README.md` explains the variables.
+/// everything. `web/README.md` explains the variables.
 #[tokio::test]
 async fn the_shop_works_in_a_browser() {
     let Some(folder) = browser_tests() else { return };
@@ -49,7 +49,7 @@ async fn the_shop_works_in_a_browser() {
     let (_, staff) = organiser(&cluster, 1).await;
     let others = [2, 3].map(|node| cluster.pid(node).expect("the node runs").to_string());
     let output = Command::new("npm")
-        .args(["test", "--silent"])
+        .args(["run", "browser", "--silent"])
         .current_dir(folder)
         .env("BASE_URL", cluster.url(1))
         .env("SANDBOX_URL", cluster.provider().url())

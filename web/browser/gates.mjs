@@ -2,7 +2,7 @@
 
 import { writeFile } from "node:fs/promises";
 
-import { encodeQR } from "../../api/page/vendor/qr.js";
+import { encodeQR } from "../src/vendor/qr.js";
 import { asStaff, buy, call, createEvent, createPerson, eventually } from "./cluster.mjs";
 
 /** The path that the QR code of a gate opens. */

@@ -12,7 +12,7 @@ import { launch, openPage } from "./devices.mjs";
 
 export { DESKTOP, PHONE } from "./devices.mjs";
 
-const AXE = readFileSync(new URL("node_modules/axe-core/axe.min.js", import.meta.url), "utf8");
+const AXE = readFileSync(new URL("../node_modules/axe-core/axe.min.js", import.meta.url), "utf8");
 
 let browser;
 after(async () => (await browser)?.close());

@@ -16,7 +16,7 @@ const DARK = { colorScheme: "dark", locale: "de-DE" };
 const SHARP = { deviceScaleFactor: 1.5 };
 const VARIANTS = { desktop: DESKTOP, "desktop-dark": { ...DESKTOP, ...DARK }, phone: { ...PHONE, ...SHARP }, "phone-dark": { ...PHONE, ...SHARP, ...DARK } };
 
-const [target = "../../target/sheet", ...chosen] = process.argv.slice(2);
+const [target = "../target/sheet", ...chosen] = process.argv.slice(2);
 const folder = resolve(target);
 const events = (await call("GET", "/event?limit=100")).data;
 const isOpen = ({ sale }) => sale?.state === "on_sale" && !sale.queue && sale.available > 40;

@@ -1,10 +1,10 @@
 // The entry point of the shop: draws the view that the URL names, and again after each navigation.
 
-import { followLink, loadAsset, mailedLink, match, withAssets } from "./router.js";
-import { Shell, Unavailable } from "./shell.js";
-import { session } from "./shop.js";
-import { language } from "./texts.js";
-import { prefersStillness } from "./ui.js";
+import { followLink, loadAsset, mailedLink, match, withAssets } from "./shared/router.js";
+import { Shell, Unavailable } from "./shared/shell.js";
+import { session } from "./shared/shop.js";
+import { language } from "./shared/texts.js";
+import { prefersStillness } from "./shared/ui.js";
 import { html, render } from "./vendor/preact.js";
 
 const root = /** @type {HTMLElement} */ (document.getElementById("app"));
@@ -19,7 +19,8 @@ async function show() {
   const mine = ++turn;
   const { pathname, search, hash } = location;
   const { name, params } = match(pathname) ?? { name: "home", params: {} };
-  const [view] = await Promise.all([withAssets(import(`./views/${name}.js`)).catch(() => ({ default: Unavailable })), loadAsset("site.ftl")]);
+  const folder = name === "console" || name === "gate" ? name : "shop";
+  const [view] = await Promise.all([withAssets(import(`./${folder}/${name}.js`)).catch(() => ({ default: Unavailable })), loadAsset("site.ftl")]);
   if (mine !== turn) return;
 
   const draw = () => {

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { Api, ApiError, backoff, explain, newKey } from "../api.js";
+import { Api, ApiError, backoff, explain, newKey } from "../src/shared/api.js";
 import "./english.mjs";
 
 /** An API client with scripted responses: a status with a body, or an error to throw. */

@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { ApiError } from "../api.js";
-import { Checkout } from "../checkout.js";
+import { ApiError } from "../src/shared/api.js";
+import { Checkout } from "../src/shared/sale/checkout.js";
 import { euros, held, problem, scripted } from "./plans.mjs";
 
 const SEATS = { seats: [2, 3] };

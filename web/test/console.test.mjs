@@ -4,9 +4,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import "./english.mjs";
-import { blankForm, bodyOf, changesOf, policyBody, policyForm, withPricesMoved } from "../views/console/editor/form.js";
-import { layoutOf, rowNames, seatKey } from "../views/console/editor/rows.js";
-import { instantOf, localOf, numbersIn, Parser, scaled, unscaled } from "../views/console/values.js";
+import { blankForm, bodyOf, changesOf, policyBody, policyForm, withPricesMoved } from "../src/console/editor/form.js";
+import { layoutOf, rowNames, seatKey } from "../src/console/editor/rows.js";
+import { instantOf, localOf, numbersIn, Parser, scaled, unscaled } from "../src/console/values.js";
 
 test("amounts are exact, and nothing is guessed", () => {
   assert.deepEqual(

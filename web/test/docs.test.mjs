@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
-import { curl, inner, kind, matches, resolve, sample } from "../docs/schema.js";
+import { curl, inner, kind, matches, resolve, sample } from "../src/docs/schema.js";
 
-const api = JSON.parse(readFileSync(new URL("../../../docs/openapi.json", import.meta.url), "utf8"));
+const api = JSON.parse(readFileSync(new URL("../../docs/openapi.json", import.meta.url), "utf8"));
 const ref = (name) => ({ $ref: `#/components/schemas/${name}` });
 
 test("references are followed, with escapes", () => {

@@ -2,7 +2,7 @@
 
 import { readdirSync, readFileSync } from "node:fs";
 
-import { addTexts } from "../texts.js";
+import { addTexts } from "../src/shared/texts.js";
 
-const folder = new URL("../texts/en/", import.meta.url);
+const folder = new URL("../src/texts/en/", import.meta.url);
 for (const name of readdirSync(folder)) addTexts(readFileSync(new URL(name, folder), "utf8"));

@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import {
   announcement, countdown, holdCountdown, isoDay, longDate, money, refundText, saleNote, saleState, shortDate, timeOf,
-} from "../format.js";
+} from "../src/shared/format.js";
 import "./english.mjs";
 
 test("amounts have the decimals of their currency", () => {

@@ -4,9 +4,9 @@ import assert from "node:assert/strict";
 import { generateKeyPairSync, sign } from "node:crypto";
 import { test } from "node:test";
 
-import { codeIn, readCode } from "../views/gate/code.js";
-import { decide, search } from "../views/gate/rules.js";
-import { Scanner } from "../views/gate/scanner.js";
+import { codeIn, readCode } from "../src/gate/code.js";
+import { decide, search } from "../src/gate/rules.js";
+import { Scanner } from "../src/gate/scanner.js";
 import "./english.mjs";
 
 const { publicKey, privateKey } = generateKeyPairSync("ed25519");

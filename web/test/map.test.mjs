@@ -3,10 +3,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { clusters, convexHull, grow, inside } from "../map/geometry.js";
-import { hitTest } from "../map/input.js";
-import { INKS, levelColors } from "../map/paint.js";
-import { SEAT_CLICK, SEAT_TOUCH, View } from "../map/view.js";
+import { clusters, convexHull, grow, inside } from "../src/shared/map/geometry.js";
+import { hitTest } from "../src/shared/map/input.js";
+import { INKS, levelColors } from "../src/shared/map/paint.js";
+import { SEAT_CLICK, SEAT_TOUCH, View } from "../src/shared/map/view.js";
 import { modelOf } from "./plans.mjs";
 
 const row = (name, y, count, level = 0, from = 0) => ({ name, seats: Array.from({ length: count }, (_, seat) => [String(seat + 1), level, from + seat * 20, y]) });

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { findOffers, keepPositions, orphans, withoutCompanion } from "../offers.js";
+import { findOffers, keepPositions, orphans, withoutCompanion } from "../src/shared/sale/offers.js";
 import { hall } from "./plans.mjs";
 
 const offered = ({ model, states }, wish) =>

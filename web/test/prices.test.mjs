@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { Prices } from "../prices.js";
+import { Prices } from "../src/shared/sale/prices.js";
 
 const line = (level, amount) => ({ level, name: `L${level}`, price: { amount, currency: "EUR" } });
 

@@ -8,11 +8,11 @@ process.env.TZ = "Asia/Tokyo";
 const time_zone = "America/New_York";
 
 await import("./english.mjs");
-const { PROOFS, proposedEnd, stage, termsOf } = await import("../views/console/event/queue-terms.js");
+const { PROOFS, proposedEnd, stage, termsOf } = await import("../src/console/event/queue-terms.js");
 
 const BEACON = "drand quicknet";
 
-const { schemas } = JSON.parse(readFileSync(new URL("../../../docs/openapi.json", import.meta.url), "utf8")).components;
+const { schemas } = JSON.parse(readFileSync(new URL("../../docs/openapi.json", import.meta.url), "utf8")).components;
 
 test("every proof of identity can be chosen", () => {
   assert.deepEqual(Object.keys(PROOFS), schemas.QueueBody.properties.identities.items.enum);

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { mailedLink, match, ownPage } from "../router.js";
+import { mailedLink, match, ownPage } from "../src/shared/router.js";
 
 test("paths name pages, and the API's paths do not", () => {
   assert.deepEqual(match("/checkout/evt_1/hld_2"), { name: "checkout", params: { event: "evt_1", hold: "hld_2" } });

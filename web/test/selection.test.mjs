@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { Checkout } from "../checkout.js";
-import { Selection } from "../selection.js";
+import { Checkout } from "../src/shared/sale/checkout.js";
+import { Selection } from "../src/shared/sale/selection.js";
 import { euros, hall, held, problem, scripted } from "./plans.mjs";
 
 function begin(...answers) {

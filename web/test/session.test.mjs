@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { Api } from "../api.js";
-import { Session } from "../session.js";
+import { Api } from "../src/shared/api.js";
+import { Session } from "../src/shared/session.js";
 import "./english.mjs";
 import { Store } from "./store.mjs";
 

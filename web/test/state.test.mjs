@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { decodeStates, SeatStates, stateNumber } from "../map/state.js";
+import { decodeStates, SeatStates, stateNumber } from "../src/shared/map/state.js";
 
 test("seats have two bits each, lowest bits first", () => {
   const packed = Buffer.from([0b11_10_01_00, 0b00_00_00_10]).toString("base64");

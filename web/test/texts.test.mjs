@@ -4,14 +4,14 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { test } from "node:test";
 
-import { LANGUAGES } from "../texts.js";
-import { FluentResource } from "../vendor/fluent.js";
+import { LANGUAGES } from "../src/shared/texts.js";
+import { FluentResource } from "../src/vendor/fluent.js";
 
-const page = new URL("../", import.meta.url);
+const page = new URL("../src/", import.meta.url);
 const read = (path) => readFileSync(new URL(path, page), "utf8");
 const files = readdirSync(new URL("texts/en", page));
 const english = files.flatMap((file) => new FluentResource(read(`texts/en/${file}`)).body.map(({ id }) => id));
-const code = readdirSync(page, { recursive: true }).filter((path) => path.endsWith(".js") && !/^(vendor|docs)/.test(path)).map(read).join("\n");
+const code = readdirSync(page, { recursive: true }).filter((path) => path.endsWith(".js") && !/^(vendor|docs|wait)/.test(path)).map(read).join("\n");
 const { schemas } = JSON.parse(read("../../docs/openapi.json")).components;
 
 /** The names of the arguments of each text in a file, by its id. */

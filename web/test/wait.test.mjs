@@ -8,7 +8,7 @@ import { test } from "node:test";
 process.env.TZ = "UTC";
 
 /** The document as the nodes send it: without comments and indentation (`api/src/route/wait.rs`). */
-const page = readFileSync(new URL("../wait.html", import.meta.url), "utf8")
+const page = readFileSync(new URL("../templates/wait.html", import.meta.url), "utf8")
   .split("\n")
   .map((line) => line.trim())
   .filter((line) => !line.startsWith("//"))

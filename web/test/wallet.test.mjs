@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { byEvent, fetchTickets, mayTransfer, refundOf, storedTickets, storeTickets } from "../views/tickets/wallet.js";
+import { byEvent, fetchTickets, mayTransfer, refundOf, storedTickets, storeTickets } from "../src/shop/tickets/wallet.js";
 import { Store } from "./store.mjs";
 
 const euros = (amount) => ({ amount, currency: "EUR", decimals: 2 });

@@ -1,4 +1,4 @@
-// The types of the API. `npm run types` in tests/browser generates the module "openapi" from docs/openapi.json.
+// The types of the API. `npm run types` generates the module "openapi" from docs/openapi.json.
 
 import type { components } from "openapi";
 

@@ -23,7 +23,7 @@ const WORKER: &str = "sw.js";
 const DEBUG_TTL: Duration = Duration::from_secs(1);
 
 #[derive(RustEmbed)]
-#[folder = "page/"]
+#[folder = "../web/src/"]
 struct Folder;
 
 /// All files of this binary.
@@ -111,9 +111,10 @@ impl Assets {
     }
 }
 
-/// The media type of a file; `None` for those that are not served: tests, type declarations, settings of tools, and documents.
+/// The media type of a file; `None` for those that are not served.
 fn media_type(path: &str) -> Option<&'static str> {
-    if path.starts_with("test/") || path.contains("node_modules/") {
+    // The waiting page has its scripts inline.
+    if path.starts_with("wait/") {
         return None;
     }
     Some(match path.rsplit_once('.')?.1 {

@@ -1,5 +1,5 @@
 //! The URLs of the shop, the console and the gate. One template serves all of them: it names the page's scripts, and has its first
-//! data and its link preview. The scripts in `page/` draw the rest. A page is the same for all visitors, so caches can serve it.
+//! data and its link preview. The scripts in `web/src` draw the rest. A page is the same for all visitors, so caches can serve it.
 
 use askama::Template;
 use axum::http::{HeaderMap, StatusCode, header};
@@ -26,7 +26,7 @@ const SUMMARY_CHARS_MAX: usize = 200;
 /// A URL of the shop.
 #[derive(Clone, Copy)]
 pub struct Page<'a> {
-    /// The name of its module in `page/views/`.
+    /// The name of its module in `web/src`.
     view: &'static str,
     /// The id of the event that it shows, as it was written.
     event: Option<&'a str>,
@@ -88,10 +88,11 @@ impl<'a> Page<'a> {
     fn html(self, app: &AppState, event: Option<&EventView>) -> String {
         let (assets, config) = (Assets::current(), &app.config);
         let expand = Expand { venue: true, performers: true, event: false };
+        let folder = if matches!(self.view, "console" | "gate") { self.view } else { "shop" };
         let document = Document {
             site: &config.site.name,
             assets: &assets,
-            modules: assets.modules(&["app.js", &format!("views/{}.js", self.view)]),
+            modules: assets.modules(&["app.js", &format!("{folder}/{}.js", self.view)]),
             data: script_json(&FirstData { site: &config.site, event: event.map(|event| EventOut::new(event, expand)) }),
             event: event.map(|event| Preview::new(event, &config.public_url)),
         };

@@ -44,7 +44,8 @@ pub fn routes(routes: &mut Routes) {
 
 async fn docs(State(app): State<App>) -> Response {
     // The document refers to its files by a build that does not exist, so that it also works as it is.
-    let html = include_str!("../../page/docs.html").replace("/static/latest/", &Assets::current().url(""));
+    let template = include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/../web/templates/docs.html"));
+    let html = template.replace("/static/latest/", &Assets::current().url(""));
     let version = headers::content_version(html.as_bytes());
     let mut response = with_policy(&app, with_media_type("text/html; charset=utf-8", html));
     headers::set_etag(response.headers_mut(), version);

@@ -59,7 +59,8 @@ async fn each_page_preloads_its_view_and_only_the_checkout_allows_stripe() {
         ("/account", "account"),
     ] {
         let page = app.get(&path.replace("ID", &id.to_string())).await;
-        assert!(page.status == 200 && page.text.contains(&format!("/views/{view}.js\">")), "{path}: {}", page.text);
+        let folder = if matches!(view, "console" | "gate") { view } else { "shop" };
+        assert!(page.status == 200 && page.text.contains(&format!("/{folder}/{view}.js\">")), "{path}: {}", page.text);
         assert_eq!(page.header("content-security-policy").contains("stripe.com"), view == "checkout", "{path}");
     }
 }
@@ -73,7 +74,7 @@ async fn only_files_of_this_build_may_be_cached() {
     assert_eq!((own.header("content-type"), &own.text), ("text/javascript; charset=utf-8", &other.text));
     let worker = app.get("/sw.js").await;
     assert!(worker.header("cache-control") == "no-cache" && between(&worker.text, "self.BUILD = ", "\n").contains(&url));
-    for missing in ["package.json", "test/api.test.mjs", "wait.html", "nothing.js", "..%2fsrc%2flib.rs", "../../Cargo.toml"] {
+    for missing in ["../package.json", "../browser/stripe.js", "wait/wait.js", "nothing.js", "..%2fsrc%2flib.rs", "../../Cargo.toml"] {
         assert_eq!(app.get(&url.replace("app.js", missing)).await.status, 404, "{missing}");
     }
 }

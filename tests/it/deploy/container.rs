@@ -72,8 +72,8 @@ impl Spec {
         let user = instructions("USER")[0].split(':').next().and_then(|user| user.parse().ok()).expect("a numeric user");
         assert_ne!(user, 0);
         let target = instructions("COPY")[0].rsplit(' ').next().expect("the binary's path").to_owned();
-        // A build for tests reads the pages from the source tree.
-        let pages = binary::source_tree().join("api/page");
+        // A build for tests reads the pages from the source tree, by exactly this path.
+        let pages = binary::source_tree().join("api/../web/src");
         let mounts = vec![(binary::boxoffice().to_owned(), target, true), (pages.clone(), pages.display().to_string(), true)];
         let mut environment = instructions("ENV");
         // Few groups and slow timers, because the nodes share this machine.

@@ -143,7 +143,7 @@ fn nothing_is_left_behind() {
 #[test]
 fn nothing_names_a_folder_of_one_machine() {
     let kinds = ["rs", "toml", "md", "js", "mjs", "json", "proto", "txt", "html", "css"];
-    let mut all: Vec<_> = members().iter().chain(&["docs".to_owned()]).flat_map(|folder| files(folder, &kinds)).collect();
+    let mut all: Vec<_> = members().iter().chain(&["docs".into(), "web".into()]).flat_map(|folder| files(folder, &kinds)).collect();
     for folder in ["scripts", ".ci"] {
         for entry in std::fs::read_dir(root().join(folder)).expect("the folder is there") {
             let path = entry.expect("a readable folder").path();

@@ -1,8 +1,8 @@
 // A chart over time, drawn by uPlot in the page's colours. The library is loaded with the first chart.
 
-import { datePart } from "../../format.js";
-import { t } from "../../texts.js";
-import { html, useEffect, useRef } from "../../vendor/preact.js";
+import { datePart } from "../shared/format.js";
+import { t } from "../shared/texts.js";
+import { html, useEffect, useRef } from "../vendor/preact.js";
 import { DAY } from "./values.js";
 
 const HEIGHT = 220;
@@ -22,7 +22,7 @@ export function Chart(props) {
   const node = useRef(/** @type {HTMLElement | null} */ (null));
   useEffect(() => {
     let [isShown, remove] = [true, () => {}];
-    import("../../vendor/uplot.js").then(({ uPlot }) => {
+    import("../vendor/uplot.js").then(({ uPlot }) => {
       const box = node.current;
       if (!isShown || !box) return;
       const chart = new uPlot(optionsOf(uPlot, box, props), [props.times, ...props.series.map(({ values }) => values)], box);

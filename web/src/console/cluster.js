@@ -1,11 +1,11 @@
 // Whether the cluster can sell. It only reads, and also works without a quorum, when nobody can log in: then it takes a pasted token.
 
-import { Api, ApiError } from "../../api.js";
-import { count, shortDate } from "../../format.js";
-import { api, useInterval } from "../../shop.js";
-import { t } from "../../texts.js";
-import { Failure } from "../../ui.js";
-import { html, useEffect, useRef, useState } from "../../vendor/preact.js";
+import { Api, ApiError } from "../shared/api.js";
+import { count, shortDate } from "../shared/format.js";
+import { api, useInterval } from "../shared/shop.js";
+import { t } from "../shared/texts.js";
+import { Failure } from "../shared/ui.js";
+import { html, useEffect, useRef, useState } from "../vendor/preact.js";
 import { Fields, Head, Section, Table } from "./parts.js";
 import { Invalid } from "./values.js";
 

@@ -1,19 +1,19 @@
 // The console, in which organisers run their events: its header, and the page that the rest of the path names.
 
-import { loginUrl } from "../router.js";
-import { session, site, useUser } from "../shop.js";
-import { chooseLanguage, language, LANGUAGES, t } from "../texts.js";
+import { loginUrl } from "../shared/router.js";
+import { session, site, useUser } from "../shared/shop.js";
+import { chooseLanguage, language, LANGUAGES, t } from "../shared/texts.js";
 import { html } from "../vendor/preact.js";
-import { Cluster } from "./console/cluster.js";
-import { Editor } from "./console/editor.js";
-import { OneEvent } from "./console/event.js";
-import { Events } from "./console/events.js";
-import { Head } from "./console/parts.js";
-import { Team } from "./console/team.js";
-import { Venues } from "./console/venues.js";
+import { Cluster } from "./cluster.js";
+import { Editor } from "./editor.js";
+import { OneEvent } from "./event.js";
+import { Events } from "./events.js";
+import { Head } from "./parts.js";
+import { Team } from "./team.js";
+import { Venues } from "./venues.js";
 
 export const assets = [
-  ...["buy.css", "views/console/console.css", "vendor/uplot.css"],
+  ...["shared/sale/buy.css", "console/console.css", "vendor/uplot.css"],
   ...["buy.ftl", "console.ftl", "console-editor.ftl", "console-event.ftl", "console-queue.ftl"],
 ];
 export const isBare = () => true;

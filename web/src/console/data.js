@@ -1,10 +1,10 @@
 // How the console reads and writes. Reads contain every acknowledged write, also a colleague's, and are repeated after each own write.
 
-import { ApiError, newKey } from "../../api.js";
-import { api, session, useInterval } from "../../shop.js";
-import { useLayoutEffect, useState } from "../../vendor/preact.js";
+import { ApiError, newKey } from "../shared/api.js";
+import { api, session, useInterval } from "../shared/shop.js";
+import { useLayoutEffect, useState } from "../vendor/preact.js";
 
-/** @import { List } from "../../types.js" */
+/** @import { List } from "../types.js" */
 
 /** The reads on the screen. @type {Set<() => void>} */
 const readers = new Set();

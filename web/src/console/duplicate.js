@@ -1,16 +1,16 @@
 // Copies an event to a list of dates, such as a run of performances.
 
-import { navigate } from "../../router.js";
-import { t } from "../../texts.js";
-import { Failure, useAction } from "../../ui.js";
-import { html, useRef } from "../../vendor/preact.js";
+import { navigate } from "../shared/router.js";
+import { t } from "../shared/texts.js";
+import { Failure, useAction } from "../shared/ui.js";
+import { html, useRef } from "../vendor/preact.js";
 import { read, write } from "./data.js";
 import { useBinding } from "./editor/binding.js";
 import { beginningNow, bodyOf, formOf } from "./editor/form.js";
 import { fieldErrors, Opens, reasonOf } from "./parts.js";
 import { DAY, Parser } from "./values.js";
 
-/** @import { FullEvent, Schema } from "../../types.js" */
+/** @import { FullEvent, Schema } from "../types.js" */
 
 /** A time of a date input, some milliseconds later on the wall clock. @param {string} local @param {number} ms */
 const later = (local, ms) => local && new Date(Date.parse(`${local}Z`) + ms).toISOString().slice(0, 16);

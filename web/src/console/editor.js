@@ -1,11 +1,11 @@
 // A new event or a draft: one page, with the buyer's view next to it.
 
-import { ApiError } from "../../api.js";
-import { venueText } from "../../format.js";
-import { navigate } from "../../router.js";
-import { t } from "../../texts.js";
-import { Failure, useAction } from "../../ui.js";
-import { html, useEffect, useLayoutEffect, useState } from "../../vendor/preact.js";
+import { ApiError } from "../shared/api.js";
+import { venueText } from "../shared/format.js";
+import { navigate } from "../shared/router.js";
+import { t } from "../shared/texts.js";
+import { Failure, useAction } from "../shared/ui.js";
+import { html, useEffect, useLayoutEffect, useState } from "../vendor/preact.js";
 import { useList, write } from "./data.js";
 import { Duplicate } from "./duplicate.js";
 import { useBinding } from "./editor/binding.js";
@@ -19,7 +19,7 @@ import { About, BuyersView, Fold, Terms } from "./editor/sections.js";
 import { Ask, fieldErrors, Head, Input, ownZone, reasonOf, zoneOptions } from "./parts.js";
 import { currencyIn } from "./values.js";
 
-/** @import { FullEvent, Schema } from "../../types.js" */
+/** @import { FullEvent, Schema } from "../types.js" */
 /** @typedef {import("./editor/binding.js").Binding<import("./editor/form.js").EventForm>} Binding */
 
 /** How long typing must pause before the draft is saved, in milliseconds. */

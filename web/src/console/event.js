@@ -1,12 +1,12 @@
 // One event: its heading and its tabs. A draft is shown in the editor instead.
 
-import { ApiError } from "../../api.js";
-import { shortDate, venueText } from "../../format.js";
-import { Poster } from "../../poster.js";
-import { useTitle } from "../../shop.js";
-import { t } from "../../texts.js";
-import { Failure } from "../../ui.js";
-import { html, useLayoutEffect, useRef } from "../../vendor/preact.js";
+import { ApiError } from "../shared/api.js";
+import { shortDate, venueText } from "../shared/format.js";
+import { Poster } from "../shared/poster.js";
+import { useTitle } from "../shared/shop.js";
+import { t } from "../shared/texts.js";
+import { Failure } from "../shared/ui.js";
+import { html, useLayoutEffect, useRef } from "../vendor/preact.js";
 import { useRead } from "./data.js";
 import { Duplicate } from "./duplicate.js";
 import { Editor } from "./editor.js";
@@ -20,7 +20,7 @@ import { Seats } from "./event/seats.js";
 import { Settings } from "./event/settings.js";
 import { Head, State } from "./parts.js";
 
-/** @import { FullEvent, Schema } from "../../types.js" */
+/** @import { FullEvent, Schema } from "../types.js" */
 /** @import { Read } from "./data.js" */
 /** @typedef {{event: FullEvent, status: Schema<"SaleStatus">, item?: string, isFresh: boolean}} TabProps `item` is the rest of the path */
 

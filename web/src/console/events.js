@@ -1,16 +1,16 @@
 // The events that the user manages, what needs a person, and the import of a list of events.
 
-import { ApiError } from "../../api.js";
-import { count, money, shortDate, venueText } from "../../format.js";
-import { colorsOf } from "../../poster.js";
-import { t } from "../../texts.js";
-import { Failure, useAction } from "../../ui.js";
-import { html, useState } from "../../vendor/preact.js";
+import { ApiError } from "../shared/api.js";
+import { count, money, shortDate, venueText } from "../shared/format.js";
+import { colorsOf } from "../shared/poster.js";
+import { t } from "../shared/texts.js";
+import { Failure, useAction } from "../shared/ui.js";
+import { html, useState } from "../vendor/preact.js";
 import { useList, write } from "./data.js";
 import { Choices, Drop, Fields, Head, Input, ListEnd, Opens, ownZone, Problems, State, Table, zoneOptions } from "./parts.js";
 import { Parser } from "./values.js";
 
-/** @import { FullEvent, Schema } from "../../types.js" */
+/** @import { FullEvent, Schema } from "../types.js" */
 /** @typedef {FullEvent & Pick<Schema<"ManagedEvent">, "revenue" | "failed_refunds" | "open_disputes">} Managed */
 
 export function Events() {

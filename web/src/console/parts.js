@@ -1,15 +1,15 @@
 // What the pages of the console are made of: headings, tables, figures, fields and forms.
 
-import { ApiError } from "../../api.js";
-import { isOver, money, saleState } from "../../format.js";
-import { api, useTitle } from "../../shop.js";
-import { hasText, t } from "../../texts.js";
-import { announce, Dialog, Failure, messageOf, useAction } from "../../ui.js";
-import { html, useId, useLayoutEffect, useRef, useState } from "../../vendor/preact.js";
+import { ApiError } from "../shared/api.js";
+import { isOver, money, saleState } from "../shared/format.js";
+import { api, useTitle } from "../shared/shop.js";
+import { hasText, t } from "../shared/texts.js";
+import { announce, Dialog, Failure, messageOf, useAction } from "../shared/ui.js";
+import { html, useId, useLayoutEffect, useRef, useState } from "../vendor/preact.js";
 import { Invalid, moneyOf } from "./values.js";
 
-/** @import { Schema } from "../../types.js" */
-/** @import { ComponentChildren } from "../../vendor/preact.js" */
+/** @import { Schema } from "../types.js" */
+/** @import { ComponentChildren } from "../vendor/preact.js" */
 /** @typedef {{name: string, label: string, hint?: string, options?: string[][], wide?: boolean} & Record<string, unknown>} FieldSpec */
 /** @typedef {Record<string, string>} Values */
 

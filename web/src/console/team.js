@@ -1,12 +1,12 @@
 // The staff: an admin gives colleagues a role by their e-mail address.
 
-import { session } from "../../shop.js";
-import { t } from "../../texts.js";
-import { html } from "../../vendor/preact.js";
+import { session } from "../shared/shop.js";
+import { t } from "../shared/texts.js";
+import { html } from "../vendor/preact.js";
 import { useList, write } from "./data.js";
 import { Ask, Fields, Head, ListEnd, Section, Table } from "./parts.js";
 
-/** @import { Schema } from "../../types.js" */
+/** @import { Schema } from "../types.js" */
 
 const ROLES = ["coordinator", "gate", "operator", "admin"];
 

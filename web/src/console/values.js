@@ -1,7 +1,7 @@
 // Amounts, numbers and times, between what organisers type and what the API takes. Pure, and without floating point for money.
 
-import { isoDay, timeOf } from "../../format.js";
-import { language, t } from "../../texts.js";
+import { isoDay, timeOf } from "../shared/format.js";
+import { language, t } from "../shared/texts.js";
 
 /** As in ISO 4217. Browsers follow custom instead. */
 const WITHOUT_DECIMALS = "BIF CLP DJF GNF ISK JPY KMF KRW PYG RWF UGX VND VUV XAF XOF XPF".split(" ");

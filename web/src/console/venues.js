@@ -1,13 +1,13 @@
 // The venues of the cluster. Everyone can use a venue, but only its owner can correct it; others propose a correction.
 
-import { ApiError } from "../../api.js";
-import { count } from "../../format.js";
-import { t } from "../../texts.js";
-import { html, useState } from "../../vendor/preact.js";
+import { ApiError } from "../shared/api.js";
+import { count } from "../shared/format.js";
+import { t } from "../shared/texts.js";
+import { html, useState } from "../vendor/preact.js";
 import { useList, write } from "./data.js";
 import { Ask, Fields, Head, ListEnd, Opens, ownZone, Table, zoneOptions } from "./parts.js";
 
-/** @import { Schema } from "../../types.js" */
+/** @import { Schema } from "../types.js" */
 
 /** @param {Partial<Schema<"Venue">>} venue */
 const fieldsOf = ({ name, city, address, time_zone: zone = ownZone() }) => [

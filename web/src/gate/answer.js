@@ -1,8 +1,8 @@
 // The answer to a scan, on the whole screen.
 
-import { isDistant, isoDay, shortDate, timeOf } from "../../format.js";
-import { hasText, t } from "../../texts.js";
-import { html } from "../../vendor/preact.js";
+import { isDistant, isoDay, shortDate, timeOf } from "../shared/format.js";
+import { hasText, t } from "../shared/texts.js";
+import { html } from "../vendor/preact.js";
 
 /** @import { Line } from "./log.js" */
 /** @import { Refusal } from "./rules.js" */

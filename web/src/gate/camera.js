@@ -1,7 +1,7 @@
 // The camera: shows its picture, and reports the QR codes in it.
 
-import { t } from "../../texts.js";
-import { html, useEffect, useRef, useState } from "../../vendor/preact.js";
+import { t } from "../shared/texts.js";
+import { html, useEffect, useRef, useState } from "../vendor/preact.js";
 
 /** @typedef {(video: HTMLVideoElement) => Promise<string>} Reader returns "" if it finds no code */
 

@@ -1,6 +1,6 @@
 // What a gate needs of the phone besides its camera: tones, vibration, a hand scanner, a screen that stays on, and stored files.
 
-import { useEffect, useRef, useState } from "../../vendor/preact.js";
+import { useEffect, useRef, useState } from "../vendor/preact.js";
 
 /** Each note is a frequency in hertz and a duration in seconds. The vibration is in milliseconds, on and off in turn. */
 const SIGNALS = {

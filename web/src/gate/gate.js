@@ -1,23 +1,23 @@
 // The gate: a steward's phone scans tickets, and answers with the whole screen. It needs a link from the console, but no account.
 
-import { count } from "../format.js";
-import { useInterval, useTitle } from "../shop.js";
-import { t } from "../texts.js";
-import { announce } from "../ui.js";
+import { count } from "../shared/format.js";
+import { useInterval, useTitle } from "../shared/shop.js";
+import { t } from "../shared/texts.js";
+import { announce } from "../shared/ui.js";
 import { html, useEffect, useLayoutEffect, useReducer, useState } from "../vendor/preact.js";
-import { doorsText, gateName, placeText, Verdict } from "./gate/answer.js";
-import { Camera } from "./gate/camera.js";
-import { codeIn } from "./gate/code.js";
-import { signal, useHandScanner, useListener, useOfflineFiles, useWakefulness } from "./gate/device.js";
-import { DoorList, Recent } from "./gate/lists.js";
-import { isSamePost } from "./gate/log.js";
-import { Scanner } from "./gate/scanner.js";
-import { Store } from "./gate/store.js";
+import { doorsText, gateName, placeText, Verdict } from "./answer.js";
+import { Camera } from "./camera.js";
+import { codeIn } from "./code.js";
+import { signal, useHandScanner, useListener, useOfflineFiles, useWakefulness } from "./device.js";
+import { DoorList, Recent } from "./lists.js";
+import { isSamePost } from "./log.js";
+import { Scanner } from "./scanner.js";
+import { Store } from "./store.js";
 
-/** @import { Line } from "./gate/log.js" */
-/** @import { Access, Answer } from "./gate/scanner.js" */
+/** @import { Line } from "./log.js" */
+/** @import { Access, Answer } from "./scanner.js" */
 
-export const assets = ["views/gate/gate.css", "gate.ftl"];
+export const assets = ["gate/gate.css", "gate.ftl"];
 export const isBare = () => true;
 
 /** All times are in milliseconds. How long the same code is ignored. */

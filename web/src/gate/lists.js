@@ -1,8 +1,8 @@
 // The two lists of a gate: the door list, to admit someone without a code, and this phone's last scans.
 
-import { t } from "../../texts.js";
-import { Dialog, Field } from "../../ui.js";
-import { html, useMemo, useState } from "../../vendor/preact.js";
+import { t } from "../shared/texts.js";
+import { Dialog, Field } from "../shared/ui.js";
+import { html, useMemo, useState } from "../vendor/preact.js";
 import { placeText, refusalTexts, whenText } from "./answer.js";
 import { isSamePost } from "./log.js";
 import { decide, search } from "./rules.js";

@@ -1,8 +1,8 @@
 // What this phone did at its gates, in order, and the upload of what no node knows yet. Only lines that a node has are ever deleted.
 
-import { ApiError } from "../../api.js";
+import { ApiError } from "../shared/api.js";
 
-/** @import { Schema } from "../../types.js" */
+/** @import { Schema } from "../types.js" */
 /** @import { Entry } from "./rules.js" */
 /** @typedef {{event: string, gate: string}} Post one gate of one event */
 /**
@@ -92,7 +92,7 @@ export class Log {
 
   /**
    * Sends the lines of one gate, in order. Fails at the first that must be sent again.
-   * @param {import("../../api.js").Api} api @param {Post} post
+   * @param {import("../shared/api.js").Api} api @param {Post} post
    */
   async upload(api, post) {
     for (;;) {
@@ -107,7 +107,7 @@ export class Log {
     }
   }
 
-  /** @param {import("../../api.js").Api} api @param {Line} undo @returns {Promise<string | undefined>} why it had no effect */
+  /** @param {import("../shared/api.js").Api} api @param {Line} undo @returns {Promise<string | undefined>} why it had no effect */
   async sendUndo(api, { event, gate, ticket, nonce, undoes }) {
     // A conflict is no entry. The undo would take back the entry of someone else.
     const conflict = this.lines.find((line) => line.nonce === undoes)?.conflict;
@@ -121,7 +121,7 @@ export class Log {
   }
 }
 
-/** @param {import("../../api.js").Api} api @param {Post} post @param {Line[]} lines */
+/** @param {import("../shared/api.js").Api} api @param {Post} post @param {Line[]} lines */
 async function sendScans(api, { event, gate }, lines) {
   const scans = lines.map((line) => ({ ...shownIn(line), nonce: line.nonce, direction: line.kind, at: new Date(line.at).toISOString() }));
   /** @type {Schema<"Uploaded">} */

@@ -1,8 +1,8 @@
 // What a gate decides without a node, by the rules of ledger/src/seats/scan.rs, and the search in the door list. Pure functions.
 
-import { isoDay, timeOf } from "../../format.js";
+import { isoDay, timeOf } from "../shared/format.js";
 
-/** @import { Schema } from "../../types.js" */
+/** @import { Schema } from "../types.js" */
 /**
  * @typedef {Schema<"Gate"> & {isCancelled?: boolean}} Terms
  * @typedef {Schema<"DoorTicket">} Listed

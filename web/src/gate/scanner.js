@@ -1,18 +1,18 @@
 // One phone at a gate: asks a node about each ticket, decides alone if none answers, and keeps its data fresh. Does not use the DOM.
 
-import { Api, newKey } from "../../api.js";
+import { Api, newKey } from "../shared/api.js";
 import { isSigned, mayVerify, readCode } from "./code.js";
 import { isRefusal, isSamePost, Log, shownIn } from "./log.js";
 import { decide, listedUse, undone } from "./rules.js";
 
-/** @import { List, Schema } from "../../types.js" */
+/** @import { List, Schema } from "../types.js" */
 /** @import { Pass } from "./code.js" */
 /** @import { Line, Post } from "./log.js" */
 /** @import { Entry, Listed, Refusal, Terms } from "./rules.js" */
 /**
  * @typedef {Post & {token: string, ended?: "expired" | "closed"}} Access
  * @typedef {{ticket?: string, place?: Line["place"], type?: string, note?: string, isOffline?: boolean}} Details
- * @typedef {{scan: Schema<"Scan">} | {error: import("../../api.js").ApiError}} Reply
+ * @typedef {{scan: Schema<"Scan">} | {error: import("../shared/api.js").ApiError}} Reply
  * @typedef {Details & ({line: Line} | Refusal)} Answer
  */
 
@@ -285,7 +285,7 @@ export class Scanner {
     if ((this.readAt.list || this.partial) && (this.hasClosed() || this.access?.ended)) await this.dropList();
   }
 
-  /** Stops admitting, also offline, if a refusal says that the link no longer works. @param {import("../../api.js").ApiError} error */
+  /** Stops admitting, also offline, if a refusal says that the link no longer works. @param {import("../shared/api.js").ApiError} error */
   async end({ status, code }) {
     const ended = status === 401 ? "expired" : ["not_found", "forbidden"].includes(code) ? "closed" : undefined;
     if (ended) await this.setEnded(ended);

@@ -2,7 +2,7 @@
 
 import { hasText, t } from "./texts.js";
 
-/** @import { Schema } from "./types.js" */
+/** @import { Schema } from "../types.js" */
 
 /** A problem document (RFC 9457). Its other members depend on the code. @typedef {{code?: string, detail?: string} & Record<string, any>} Problem */
 /**

@@ -5,9 +5,9 @@ import { Poster } from "./poster.js";
 import { navigate } from "./router.js";
 import { api, rememberEvent, useGet } from "./shop.js";
 import { hasText, t } from "./texts.js";
-import { html } from "./vendor/preact.js";
+import { html } from "../vendor/preact.js";
 
-/** @import { FullEvent, List, Schema } from "./types.js" */
+/** @import { FullEvent, List, Schema } from "../types.js" */
 
 const DAY = 86_400_000;
 

@@ -2,7 +2,7 @@
 
 import { language, t } from "./texts.js";
 
-/** @import { Schema } from "./types.js" */
+/** @import { Schema } from "../types.js" */
 /** @typedef {Schema<"Money">} Money */
 
 /** English dates are written day first, with 24 hours. */

@@ -1,9 +1,9 @@
 // The picture of an event: its photo, or a drawing in its colours. Each category has its own family of drawings.
 
 import { datePart } from "./format.js";
-import { html, useLayoutEffect, useRef, useState } from "./vendor/preact.js";
+import { html, useLayoutEffect, useRef, useState } from "../vendor/preact.js";
 
-/** @import { Schema } from "./types.js" */
+/** @import { Schema } from "../types.js" */
 /**
  * @typedef {Pick<Schema<"Event">, "name" | "category" | "colors" | "images" | "starts_at" | "time_zone" | "date_unknown">} Pictured
  * @typedef {{event: Pictured, width: number, random: () => number, isBanner: boolean}} Canvas
@@ -47,7 +47,7 @@ export function Poster({ event, width = 640, isBanner = false }) {
 
 /**
  * An event's title and `children` on its ground, beside its picture.
- * @param {{event: Pictured, children: import("./vendor/preact.js").ComponentChildren}} props
+ * @param {{event: Pictured, children: import("../vendor/preact.js").ComponentChildren}} props
  */
 export function Band({ event, children }) {
   const { name } = event;

@@ -2,7 +2,7 @@
 
 import { addTexts, language } from "./texts.js";
 
-/** The shop's pages. Each is the default export of `views/{name}.js`. */
+/** The shop's pages. Each is the default export of `shop/{name}.js`. The console and the gate have their own folders. */
 const ROUTES = Object.entries({
   home: /^\/$/,
   search: /^\/search$/,
@@ -89,7 +89,7 @@ export function followLink(event) {
 /** @type {Map<string, Promise<void>>} */
 const loading = new Map();
 
-/** Loads a style sheet (`buy.css`) or texts (`buy.ftl`), once. A load that failed can be repeated. @param {string} name */
+/** Loads a style sheet (`gate/gate.css`) or texts (`gate.ftl`), once. A load that failed can be repeated. @param {string} name */
 export function loadAsset(name) {
   const known = loading.get(name) ?? (name.endsWith(".css") ? loadStyle(name) : loadTexts(name));
   loading.set(name, known);
@@ -107,7 +107,7 @@ export async function withAssets(imported) {
 /** @param {string} name @returns {Promise<void>} */
 function loadStyle(name) {
   return new Promise((loaded, failed) => {
-    const link = Object.assign(document.createElement("link"), { rel: "stylesheet", href: new URL(name, import.meta.url).href });
+    const link = Object.assign(document.createElement("link"), { rel: "stylesheet", href: new URL(`../${name}`, import.meta.url).href });
     link.onload = () => loaded();
     link.onerror = () => (link.remove(), failed(new Error(`cannot load ${name}`)));
     document.head.append(link);
@@ -116,7 +116,7 @@ function loadStyle(name) {
 
 /** @param {string} name */
 async function loadTexts(name) {
-  const response = await fetch(new URL(`texts/${language}/${name}`, import.meta.url));
+  const response = await fetch(new URL(`../texts/${language}/${name}`, import.meta.url));
   if (!response.ok) throw new Error(`cannot load ${name}`);
   addTexts(await response.text());
 }

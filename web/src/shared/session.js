@@ -3,7 +3,7 @@
 
 import { ApiError, newKey } from "./api.js";
 
-/** @import { Schema } from "./types.js" */
+/** @import { Schema } from "../types.js" */
 
 /** The user of the last visit, so that pages are drawn without waiting for the server. */
 const USER = "boxoffice.user";

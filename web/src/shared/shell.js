@@ -4,10 +4,10 @@ import { holdCountdown } from "./format.js";
 import { loginUrl, navigate } from "./router.js";
 import { session, site, useGet, useNow, useUser } from "./shop.js";
 import { chooseLanguage, language, LANGUAGES, t } from "./texts.js";
-import { html, useEffect, useErrorBoundary, useLayoutEffect, useRef, useState } from "./vendor/preact.js";
+import { html, useEffect, useErrorBoundary, useLayoutEffect, useRef, useState } from "../vendor/preact.js";
 
-/** @import { List, Schema } from "./types.js" */
-/** @import { ComponentChildren } from "./vendor/preact.js" */
+/** @import { List, Schema } from "../types.js" */
+/** @import { ComponentChildren } from "../vendor/preact.js" */
 
 /** How long typing must pause before suggestions are fetched, in milliseconds. */
 const TYPING_PAUSE = 150;

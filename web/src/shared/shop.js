@@ -2,9 +2,9 @@
 
 import { Api } from "./api.js";
 import { Session } from "./session.js";
-import { useEffect, useLayoutEffect, useReducer, useState } from "./vendor/preact.js";
+import { useEffect, useLayoutEffect, useReducer, useState } from "../vendor/preact.js";
 
-/** @import { FullEvent } from "./types.js" */
+/** @import { FullEvent } from "../types.js" */
 
 /** @type {{site: {name: string, terms_url?: string, privacy_url?: string}, event?: FullEvent}} */
 const first = JSON.parse(document.getElementById("data")?.textContent ?? "");

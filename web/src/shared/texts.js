@@ -1,6 +1,6 @@
 // The shop's texts, in the user's language. They are Fluent files: texts/{language}/{name}.ftl.
 
-import { FluentBundle, FluentResource } from "./vendor/fluent.js";
+import { FluentBundle, FluentResource } from "../vendor/fluent.js";
 
 /** The languages of the shop, with their own names. */
 export const LANGUAGES = /** @type {Record<string, string>} */ ({ en: "English", de: "Deutsch" });

@@ -3,9 +3,9 @@
 import { ApiError } from "./api.js";
 import { withAssets } from "./router.js";
 import { t } from "./texts.js";
-import { html, useEffect, useId, useLayoutEffect, useRef, useState } from "./vendor/preact.js";
+import { html, useEffect, useId, useLayoutEffect, useRef, useState } from "../vendor/preact.js";
 
-/** @import { ComponentChildren } from "./vendor/preact.js" */
+/** @import { ComponentChildren } from "../vendor/preact.js" */
 
 /** @param {unknown} error */
 export const messageOf = (error) => (error instanceof Error ? error.message : String(error));

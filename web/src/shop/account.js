@@ -1,10 +1,10 @@
 // The user's account, and at /account#{kind} the form that a mailed link opens.
 
-import { shortDate } from "../format.js";
-import { loginUrl, navigate } from "../router.js";
-import { api, session, useGet, useTitle, useUser } from "../shop.js";
-import { t } from "../texts.js";
-import { announce, Dialog, download, Failure, Form, useAction } from "../ui.js";
+import { shortDate } from "../shared/format.js";
+import { loginUrl, navigate } from "../shared/router.js";
+import { api, session, useGet, useTitle, useUser } from "../shared/shop.js";
+import { t } from "../shared/texts.js";
+import { announce, Dialog, download, Failure, Form, useAction } from "../shared/ui.js";
 import { html, useState } from "../vendor/preact.js";
 import { CurrentPasswordField, EmailField, FormPage, NameField, NewPasswordField } from "./account/fields.js";
 import { isLink, LinkPage } from "./account/links.js";
@@ -12,7 +12,7 @@ import { isLink, LinkPage } from "./account/links.js";
 /** @import { List, Schema, ViewProps } from "../types.js" */
 /** @typedef {Record<string, string>} Values */
 
-export const assets = ["views/account/account.css", "account.ftl"];
+export const assets = ["shop/account/account.css", "account.ftl"];
 
 /** @param {ViewProps} props */
 export default function Account({ fragment }) {

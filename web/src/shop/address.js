@@ -1,9 +1,9 @@
 // The dialog in which a guest corrects their e-mail address, before or after paying.
 
-import { session } from "./shop.js";
-import { t } from "./texts.js";
-import { Dialog, Field, Form } from "./ui.js";
-import { html } from "./vendor/preact.js";
+import { session } from "../shared/shop.js";
+import { t } from "../shared/texts.js";
+import { Dialog, Field, Form } from "../shared/ui.js";
+import { html } from "../vendor/preact.js";
 
 /** @param {{close: () => void}} props */
 export function AddressDialog({ close }) {

@@ -1,24 +1,24 @@
 // The checkout: what is held and for how long, the way to pay, and one button. The card's form stays in place whatever happens to the hold.
 
-import { AddressDialog } from "../address.js";
-import { ApiError } from "../api.js";
-import { Checkout, selectionPlace } from "../checkout.js";
-import { announcement, holdCountdown, money, refundText, startText, taxText, venueText } from "../format.js";
-import { decodeStates, FREE } from "../map/state.js";
-import { colorsOf, Poster } from "../poster.js";
-import { loginUrl, navigate } from "../router.js";
-import { api, session, site, useEvent, useGet, useInterval, useNow, useTitle, useUser } from "../shop.js";
-import { t } from "../texts.js";
-import { announce, Failure, useAction } from "../ui.js";
+import { AddressDialog } from "./address.js";
+import { ApiError } from "../shared/api.js";
+import { Checkout, selectionPlace } from "../shared/sale/checkout.js";
+import { announcement, holdCountdown, money, refundText, startText, taxText, venueText } from "../shared/format.js";
+import { decodeStates, FREE } from "../shared/map/state.js";
+import { colorsOf, Poster } from "../shared/poster.js";
+import { loginUrl, navigate } from "../shared/router.js";
+import { api, session, site, useEvent, useGet, useInterval, useNow, useTitle, useUser } from "../shared/shop.js";
+import { t } from "../shared/texts.js";
+import { announce, Failure, useAction } from "../shared/ui.js";
 import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from "../vendor/preact.js";
 import { StripeCard, TestCards } from "./buy/methods.js";
-import { Message, placesText, rowsOf, useRedraw } from "./buy/parts.js";
+import { Message, placesText, rowsOf, useRedraw } from "../shared/sale/parts.js";
 import { TicketTypes } from "./buy/types.js";
 
 /** @import { FullEvent, Schema, ViewProps } from "../types.js" */
-/** @import { Hold } from "../checkout.js" */
+/** @import { Hold } from "../shared/sale/checkout.js" */
 
-export const assets = ["buy.css", "buy.ftl"];
+export const assets = ["shared/sale/buy.css", "buy.ftl"];
 export const isBare = () => true;
 
 /** After the return from the bank, its answer may take this long to arrive, in milliseconds. Until then, its page is not offered again. */

@@ -1,19 +1,19 @@
 // The page of one event: what it is, what it costs, and the one next step.
 
-import { ApiError } from "../api.js";
+import { ApiError } from "../shared/api.js";
 import {
   isDistant, isOver, isUndated, listOf, longDate, money, reentryText, refundText, shortDate, startText, timeOf, typePrice, venueText,
-} from "../format.js";
-import { Band } from "../poster.js";
-import { api, session, useEvent, useGet, useInterval, useTitle, useUser } from "../shop.js";
-import { t } from "../texts.js";
-import { Failure, Lazy } from "../ui.js";
+} from "../shared/format.js";
+import { Band } from "../shared/poster.js";
+import { api, session, useEvent, useGet, useInterval, useTitle, useUser } from "../shared/shop.js";
+import { t } from "../shared/texts.js";
+import { Failure, Lazy } from "../shared/ui.js";
 import { html, useEffect } from "../vendor/preact.js";
 import { NextStep } from "./event/step.js";
 
 /** @import { FullEvent, Schema, ViewProps } from "../types.js" */
 
-export const assets = ["views/event/event.css", "event.ftl"];
+export const assets = ["shop/event/event.css", "event.ftl"];
 
 /** How often prices and the state of the sale are read again, in milliseconds. */
 const REFRESH = 5000;

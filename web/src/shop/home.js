@@ -1,11 +1,11 @@
 // The home page: one lead event, the filters, and rows of posters.
 
-import { Cards, Filters, LoadedRow, priceText, Row, rowPath } from "../cards.js";
-import { longDate, startText, venueText } from "../format.js";
-import { Band } from "../poster.js";
-import { rememberEvent, useGet, useTitle } from "../shop.js";
-import { t } from "../texts.js";
-import { Failure } from "../ui.js";
+import { Cards, Filters, LoadedRow, priceText, Row, rowPath } from "../shared/cards.js";
+import { longDate, startText, venueText } from "../shared/format.js";
+import { Band } from "../shared/poster.js";
+import { rememberEvent, useGet, useTitle } from "../shared/shop.js";
+import { t } from "../shared/texts.js";
+import { Failure } from "../shared/ui.js";
 import { html } from "../vendor/preact.js";
 
 /** @import { FullEvent, List, ViewProps } from "../types.js" */

@@ -1,15 +1,15 @@
 // Logging in, and at /login#register creating an account. Both then go to the page in `?next=`.
 
-import { navigate, ownPage } from "../router.js";
-import { session, useTitle } from "../shop.js";
-import { t } from "../texts.js";
-import { announce, Field, Form } from "../ui.js";
+import { navigate, ownPage } from "../shared/router.js";
+import { session, useTitle } from "../shared/shop.js";
+import { t } from "../shared/texts.js";
+import { announce, Field, Form } from "../shared/ui.js";
 import { html } from "../vendor/preact.js";
 import { EmailField, FormPage, NameField, NewPasswordField } from "./account/fields.js";
 
 /** @import { ViewProps } from "../types.js" */
 
-export const assets = ["views/account/account.css", "account.ftl"];
+export const assets = ["shop/account/account.css", "account.ftl"];
 
 /** @param {ViewProps} props */
 export default function Login({ query, fragment }) {

@@ -1,10 +1,10 @@
 // The events that match a search text and the filters in the URL.
 
-import { Cards, categoryName, eventsPath, Filters, LoadedRow, searchUrl } from "../cards.js";
-import { navigate } from "../router.js";
-import { api, useGet, useTitle } from "../shop.js";
-import { t } from "../texts.js";
-import { Failure, Field, useAction } from "../ui.js";
+import { Cards, categoryName, eventsPath, Filters, LoadedRow, searchUrl } from "../shared/cards.js";
+import { navigate } from "../shared/router.js";
+import { api, useGet, useTitle } from "../shared/shop.js";
+import { t } from "../shared/texts.js";
+import { Failure, Field, useAction } from "../shared/ui.js";
 import { html, useState } from "../vendor/preact.js";
 
 /** @import { FullEvent, List, ViewProps } from "../types.js" */

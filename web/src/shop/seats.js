@@ -1,20 +1,20 @@
 // Choosing seats: the map fills the screen, with offers next to it and one bar to continue. Nothing on this page changes the map's size.
 
-import { startText, venueText } from "../format.js";
-import { INKS, levelColors } from "../map/paint.js";
-import { useEvent, useTitle } from "../shop.js";
-import { t } from "../texts.js";
-import { Failure, Lazy } from "../ui.js";
+import { startText, venueText } from "../shared/format.js";
+import { INKS, levelColors } from "../shared/map/paint.js";
+import { useEvent, useTitle } from "../shared/shop.js";
+import { t } from "../shared/texts.js";
+import { Failure, Lazy } from "../shared/ui.js";
 import { html, useLayoutEffect, useRef, useState } from "../vendor/preact.js";
 import { Bar, useSale } from "./buy/bar.js";
-import { MapCanvas, MapFoot } from "./buy/map.js";
+import { MapCanvas, MapFoot } from "../shared/sale/map.js";
 import { Advice, adviceOf, areasFor, Filters, Offers, Picked, useOffers } from "./buy/panel.js";
-import { useRedraw } from "./buy/parts.js";
+import { useRedraw } from "../shared/sale/parts.js";
 
-/** @import { Sale } from "../sale.js" */
-/** @import { Wish } from "../offers.js" */
+/** @import { Sale } from "../shared/sale/sale.js" */
+/** @import { Wish } from "../shared/sale/offers.js" */
 
-export const assets = ["buy.css", "buy.ftl"];
+export const assets = ["shared/sale/buy.css", "buy.ftl"];
 export const isBare = () => true;
 
 const DARK = matchMedia("(prefers-color-scheme: dark)");
@@ -63,7 +63,7 @@ function Picker({ sale, isList }) {
     seed: event.sale?.queue ? Math.random() : 0,
   }));
   const [isOpen, setIsOpen] = useState(false);
-  const control = useRef(/** @type {import("../map/input.js").MapInput | null} */ (null));
+  const control = useRef(/** @type {import("../shared/map/input.js").MapInput | null} */ (null));
   const look = useLook(sale, wish);
   const offers = useOffers(sale, wish);
   const take = (/** @type {number[]} */ seats, /** @type {Map<number, number> | undefined} */ areas) => {

@@ -1,11 +1,11 @@
 // The user's tickets: a list by event at /tickets, and one ticket on the whole screen at /tickets/{id}.
 
-import { longDate, money, movedText, startText, venueText } from "../format.js";
-import { Poster } from "../poster.js";
-import { loginUrl, mailedToken } from "../router.js";
-import { api, session, useTitle, useUser } from "../shop.js";
-import { t } from "../texts.js";
-import { Failure, Lazy } from "../ui.js";
+import { longDate, money, movedText, startText, venueText } from "../shared/format.js";
+import { Poster } from "../shared/poster.js";
+import { loginUrl, mailedToken } from "../shared/router.js";
+import { api, session, useTitle, useUser } from "../shared/shop.js";
+import { t } from "../shared/texts.js";
+import { Failure, Lazy } from "../shared/ui.js";
 import { html, useState } from "../vendor/preact.js";
 import { useTickets } from "./tickets/load.js";
 import { byEvent, isOwned } from "./tickets/wallet.js";
@@ -14,7 +14,7 @@ import { byEvent, isOwned } from "./tickets/wallet.js";
 /** @import { Wallet } from "./tickets/load.js" */
 /** @import { Group, Ticket } from "./tickets/wallet.js" */
 
-export const assets = ["views/tickets/tickets.css", "tickets.ftl"];
+export const assets = ["shop/tickets/tickets.css", "tickets.ftl"];
 
 /** @param {ViewProps} props */
 export const isBare = ({ params }) => Boolean(params.id);
@@ -74,7 +74,7 @@ function Own({ user, offer, params, query }) {
       ${past.length > 0 && html`<h2 class="soft">${t("past-events")}</h2>`}
       ${past.map((group) => html`<${EventTickets} key=${group.event.id} group=${group} />`)}
     </div>
-    ${isEmpty && html`<${Lazy} load=${() => import("../cards.js")} name="LoadedRow" row="weekend" />`}
+    ${isEmpty && html`<${Lazy} load=${() => import("../shared/cards.js")} name="LoadedRow" row="weekend" />`}
   `;
 }
 

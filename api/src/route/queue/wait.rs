@@ -1,5 +1,5 @@
 //! The waiting page of a queue. One document serves everyone, for all events: its script reads the public state of the queue and computes
-//! the rest (`page/wait.html`). For browsers without scripts, the node computes it, a cookie has the pass, and the page reloads itself.
+//! the rest (`web/src/wait`). For browsers without scripts, the node computes it, a cookie has the pass, and the page reloads itself.
 
 use std::net::IpAddr;
 use std::sync::LazyLock;
@@ -114,7 +114,7 @@ struct Page {
 impl Page {
     fn new() -> Self {
         // Comments and indentation are for those who read the source.
-        let lines = include_str!("../../../page/wait.html").lines().map(str::trim).filter(|line| !line.starts_with("//"));
+        let lines = include_str!("../../../../web/templates/wait.html").lines().map(str::trim).filter(|line| !line.starts_with("//"));
         let text = lines.collect::<Vec<_>>().join("\n");
         let hash = |from, to| BASE64.encode(sha256(&[between(&text, from, to).as_bytes()]).0);
         let (script, style) = (hash("<script type=\"module\">", "</script>"), hash("<style>", "</style>"));

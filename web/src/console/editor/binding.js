@@ -1,7 +1,7 @@
 // Connects inputs to a form's state by paths such as `sale/limit`, and shows each error at its input.
 
-import { t } from "../../../texts.js";
-import { html, useLayoutEffect, useRef, useState } from "../../../vendor/preact.js";
+import { t } from "../../shared/texts.js";
+import { html, useLayoutEffect, useRef, useState } from "../../vendor/preact.js";
 import { Input } from "../parts.js";
 
 /** @template F @typedef {ReturnType<typeof useBinding<F>>} Binding */

@@ -1,12 +1,12 @@
 // Saves the form of a new event: on the device with each change, and as a draft as soon as it is complete.
 
-import { ApiError } from "../../../api.js";
-import { session } from "../../../shop.js";
+import { ApiError } from "../../shared/api.js";
+import { session } from "../../shared/shop.js";
 import { write } from "../data.js";
 import { finishPlan } from "./plan.js";
 import { bodyOf, storedPlan } from "./form.js";
 
-/** @import { Schema } from "../../../types.js" */
+/** @import { Schema } from "../../types.js" */
 /** @import { EventForm } from "./form.js" */
 
 const QUIET = { isQuiet: true };

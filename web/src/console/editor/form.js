@@ -1,10 +1,10 @@
 // What an organiser has typed about an event, and how it becomes a request. Pure. Errors are named by the path of their field in the form.
 
-import { t } from "../../../texts.js";
+import { t } from "../../shared/texts.js";
 import { currencyIn, decimalsOf, localOf, MINUTE, Parser, scaled, unscaled } from "../values.js";
 import { layoutOf } from "./rows.js";
 
-/** @import { FullEvent, Schema } from "../../../types.js" */
+/** @import { FullEvent, Schema } from "../../types.js" */
 /** @typedef {ReturnType<typeof blankForm>} EventForm */
 /**
  * @typedef {object} StoredPlan

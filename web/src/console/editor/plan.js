@@ -1,24 +1,24 @@
 // The seating plan of a new event: standing places, a table of rows, a generated hall or stadium, or a file.
 
-import { ApiError } from "../../../api.js";
-import { count } from "../../../format.js";
-import { MapInput } from "../../../map/input.js";
-import { SeatModel } from "../../../map/model.js";
-import { INKS, levelColors } from "../../../map/paint.js";
-import { SeatMap } from "../../../map/render.js";
-import { SeatStates } from "../../../map/state.js";
-import { View } from "../../../map/view.js";
-import { api } from "../../../shop.js";
-import { t } from "../../../texts.js";
-import { Failure, useAction } from "../../../ui.js";
-import { html, useLayoutEffect, useRef, useState } from "../../../vendor/preact.js";
+import { ApiError } from "../../shared/api.js";
+import { count } from "../../shared/format.js";
+import { MapInput } from "../../shared/map/input.js";
+import { SeatModel } from "../../shared/map/model.js";
+import { INKS, levelColors } from "../../shared/map/paint.js";
+import { SeatMap } from "../../shared/map/render.js";
+import { SeatStates } from "../../shared/map/state.js";
+import { View } from "../../shared/map/view.js";
+import { api } from "../../shared/shop.js";
+import { t } from "../../shared/texts.js";
+import { Failure, useAction } from "../../shared/ui.js";
+import { html, useLayoutEffect, useRef, useState } from "../../vendor/preact.js";
 import { useRead } from "../data.js";
 import { Choices, Drop, Problems } from "../parts.js";
 import { Parser } from "../values.js";
 import { placesIn, planSource, storedPlan } from "./form.js";
 import { layoutOf, nextLine, PITCH, ROW_PITCH, seatKey } from "./rows.js";
 
-/** @import { Layout } from "../../../map/model.js" */
+/** @import { Layout } from "../../shared/map/model.js" */
 /** @typedef {import("./binding.js").Binding<import("./form.js").EventForm>} Binding */
 
 const COLUMNS = ["section", "row", "first", "last", "gaps", "level"];

@@ -1,16 +1,16 @@
 // How the price of one level moves: not at all, in steps, or by demand. The server simulates the result for the chart.
 
-import { money } from "../../../format.js";
-import { api } from "../../../shop.js";
-import { t } from "../../../texts.js";
-import { Failure } from "../../../ui.js";
-import { html, useEffect, useState } from "../../../vendor/preact.js";
+import { money } from "../../shared/format.js";
+import { api } from "../../shared/shop.js";
+import { t } from "../../shared/texts.js";
+import { Failure } from "../../shared/ui.js";
+import { html, useEffect, useState } from "../../vendor/preact.js";
 import { Chart } from "../chart.js";
 import { Choices } from "../parts.js";
 import { DAY, moneyOf } from "../values.js";
 import { placesIn, policyForm } from "./form.js";
 
-/** @import { Schema } from "../../../types.js" */
+/** @import { Schema } from "../../types.js" */
 
 /** The points of a chart, and the most steps that a simulation may take. */
 const [POINTS, STEPS] = [60, 400];

@@ -1,6 +1,6 @@
 // A seating plan from a table of rows. Pure.
 
-import { t } from "../../../texts.js";
+import { t } from "../../shared/texts.js";
 import { numbersIn, scaled } from "../values.js";
 
 /** @typedef {{section: string, row: string, first: string, last: string, gaps: string, level: string}} Line */

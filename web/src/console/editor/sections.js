@@ -1,12 +1,12 @@
 // The parts of an event's form that a draft and a published event share, and the buyer's view of it.
 
-import { categoryName } from "../../../cards.js";
-import { listOf, longDate, money, timeOf, venueText } from "../../../format.js";
-import { colorsOf, Poster } from "../../../poster.js";
-import { api } from "../../../shop.js";
-import { t } from "../../../texts.js";
-import { Failure, useAction } from "../../../ui.js";
-import { html } from "../../../vendor/preact.js";
+import { categoryName } from "../../shared/cards.js";
+import { listOf, longDate, money, timeOf, venueText } from "../../shared/format.js";
+import { colorsOf, Poster } from "../../shared/poster.js";
+import { api } from "../../shared/shop.js";
+import { t } from "../../shared/texts.js";
+import { Failure, useAction } from "../../shared/ui.js";
+import { html } from "../../vendor/preact.js";
 import { Drop } from "../parts.js";
 import { MINUTE, moneyOf } from "../values.js";
 import { bodyOf, colorsIn, PALETTES, usedLevels } from "./form.js";

@@ -1,18 +1,18 @@
 // Selling at the box office: choose seats, hold them, take the money, print the tickets.
 
-import { ApiError } from "../../../api.js";
-import { countdown, money } from "../../../format.js";
-import { session, useNow } from "../../../shop.js";
-import { t } from "../../../texts.js";
-import { Failure } from "../../../ui.js";
-import { html, useLayoutEffect, useRef, useState } from "../../../vendor/preact.js";
-import { Stepper } from "../../buy/parts.js";
+import { ApiError } from "../../shared/api.js";
+import { countdown, money } from "../../shared/format.js";
+import { session, useNow } from "../../shared/shop.js";
+import { t } from "../../shared/texts.js";
+import { Failure } from "../../shared/ui.js";
+import { html, useLayoutEffect, useRef, useState } from "../../vendor/preact.js";
+import { Stepper } from "../../shared/sale/parts.js";
 import { read, write } from "../data.js";
 import { Action, Choices, Fields, Input } from "../parts.js";
 import { Chosen, Picker, useStaffSale } from "./picker.js";
 import { placeOf, printTickets } from "./print.js";
 
-/** @import { FullEvent, Schema } from "../../../types.js" */
+/** @import { FullEvent, Schema } from "../../types.js" */
 /** @typedef {{order: Schema<"Order">, email: string}} Sold */
 
 /** The most tickets of one hold. */

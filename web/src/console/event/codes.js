@@ -1,13 +1,13 @@
 // The promo codes of an event, and the allocations that they unlock.
 
-import { count, money, shortDate } from "../../../format.js";
-import { t } from "../../../texts.js";
-import { html } from "../../../vendor/preact.js";
+import { count, money, shortDate } from "../../shared/format.js";
+import { t } from "../../shared/texts.js";
+import { html } from "../../vendor/preact.js";
 import { useList, useRead, write } from "../data.js";
 import { Ask, ListEnd, Section, Table } from "../parts.js";
 import { decimalsOf, Invalid, localOf, Parser, unscaled } from "../values.js";
 
-/** @import { FullEvent, Schema } from "../../../types.js" */
+/** @import { FullEvent, Schema } from "../../types.js" */
 /** @typedef {Record<string, string>} Values */
 
 const LIMITS = /** @type {const} */ (["tickets_max", "uses_max", "per_user_max"]);

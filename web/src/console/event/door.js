@@ -1,15 +1,15 @@
 // The door of an event: access for stewards' phones, the counts of each gate, and conflicts between offline scans.
 
-import { count, shortDate } from "../../../format.js";
-import { t } from "../../../texts.js";
-import { Dialog, Failure } from "../../../ui.js";
-import { html, useState } from "../../../vendor/preact.js";
+import { count, shortDate } from "../../shared/format.js";
+import { t } from "../../shared/texts.js";
+import { Dialog, Failure } from "../../shared/ui.js";
+import { html, useState } from "../../vendor/preact.js";
 import { read, useRead, write } from "../data.js";
-import { navigate } from "../../../router.js";
+import { navigate } from "../../shared/router.js";
 import { Action, Ask, Fields, Figures, Input, Section, Table } from "../parts.js";
 import { QrCode } from "./print.js";
 
-/** @import { Schema } from "../../../types.js" */
+/** @import { Schema } from "../../types.js" */
 
 /** @param {import("../event.js").TabProps} props */
 export function Door({ event }) {
@@ -69,7 +69,7 @@ function Access({ access, close }) {
   <//>`;
 }
 
-/** @param {{event: import("../../../types.js").FullEvent, report: Schema<"Report">}} props */
+/** @param {{event: import("../../types.js").FullEvent, report: Schema<"Report">}} props */
 function Conflicts({ event, report }) {
   const open = async (/** @type {string} */ ticket) => {
     const { data } = await read(`/event/${event.id}/ticket?q=${ticket}`);

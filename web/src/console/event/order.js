@@ -1,14 +1,14 @@
 // One order: its tickets, scans, payments and refunds, and what staff can do about it.
 
-import { money, shortDate } from "../../../format.js";
-import { t } from "../../../texts.js";
-import { announce, Failure } from "../../../ui.js";
-import { html, useState } from "../../../vendor/preact.js";
+import { money, shortDate } from "../../shared/format.js";
+import { t } from "../../shared/texts.js";
+import { announce, Failure } from "../../shared/ui.js";
+import { html, useState } from "../../vendor/preact.js";
 import { useList, useRead, write } from "../data.js";
 import { Action, Ask, Figures, reasonField, sum, Table } from "../parts.js";
 import { placeOf, printTickets } from "./print.js";
 
-/** @import { FullEvent, Schema } from "../../../types.js" */
+/** @import { FullEvent, Schema } from "../../types.js" */
 /** @typedef {Schema<"EventTicket">} Ticket */
 
 const exact = (/** @type {Schema<"Money"> | undefined} */ amount) => money(amount, { exact: true });

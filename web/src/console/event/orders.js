@@ -1,15 +1,15 @@
 // The orders of an event: search and export.
 
-import { money, shortDate } from "../../../format.js";
-import { api } from "../../../shop.js";
-import { t } from "../../../texts.js";
-import { download } from "../../../ui.js";
-import { html, useEffect, useRef, useState } from "../../../vendor/preact.js";
+import { money, shortDate } from "../../shared/format.js";
+import { api } from "../../shared/shop.js";
+import { t } from "../../shared/texts.js";
+import { download } from "../../shared/ui.js";
+import { html, useEffect, useRef, useState } from "../../vendor/preact.js";
 import { useList } from "../data.js";
 import { Action, Input, ListEnd, Table } from "../parts.js";
 import { Order } from "./order.js";
 
-/** @import { FullEvent, Schema } from "../../../types.js" */
+/** @import { FullEvent, Schema } from "../../types.js" */
 
 const STATES = ["confirmed", "part_refunded", "refunded", "cancelled", "charged_back", "awaiting_payment", "failed"];
 const [TYPING_PAUSE, EXPORT_TIMEOUT_MS] = [250, 300_000];

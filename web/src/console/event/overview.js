@@ -1,16 +1,16 @@
 // The overview of an event: what needs a person, and the report.
 
-import { count, datePart, isoDay, money } from "../../../format.js";
-import { api } from "../../../shop.js";
-import { t } from "../../../texts.js";
-import { Failure } from "../../../ui.js";
-import { html } from "../../../vendor/preact.js";
+import { count, datePart, isoDay, money } from "../../shared/format.js";
+import { api } from "../../shared/shop.js";
+import { t } from "../../shared/texts.js";
+import { Failure } from "../../shared/ui.js";
+import { html } from "../../vendor/preact.js";
 import { Chart } from "../chart.js";
 import { useRead } from "../data.js";
 import { Figures, sum, Table } from "../parts.js";
 import { DAY, moneyOf } from "../values.js";
 
-/** @import { Schema } from "../../../types.js" */
+/** @import { Schema } from "../../types.js" */
 /** @typedef {Schema<"SalesReport">} Report */
 
 /** The chart shows at least this many days. */

@@ -1,17 +1,17 @@
 // The shop's live map for staff, who can select any seat: by a click, with a rectangle, or by its row and number.
 
-import { BLOCKED, FREE } from "../../../map/state.js";
-import { Sale } from "../../../sale.js";
-import { api } from "../../../shop.js";
-import { t } from "../../../texts.js";
-import { html, useLayoutEffect, useRef, useState } from "../../../vendor/preact.js";
-import { MapCanvas, MapFoot } from "../../buy/map.js";
-import { rowsOf, useRedraw } from "../../buy/parts.js";
+import { BLOCKED, FREE } from "../../shared/map/state.js";
+import { Sale } from "../../shared/sale/sale.js";
+import { api } from "../../shared/shop.js";
+import { t } from "../../shared/texts.js";
+import { html, useLayoutEffect, useRef, useState } from "../../vendor/preact.js";
+import { MapCanvas, MapFoot } from "../../shared/sale/map.js";
+import { rowsOf, useRedraw } from "../../shared/sale/parts.js";
 import { lookOf } from "../editor/plan.js";
 import { Choices, Fields, Input } from "../parts.js";
 import { Invalid, numbersIn } from "../values.js";
 
-/** @import { MapInput } from "../../../map/input.js" */
+/** @import { MapInput } from "../../shared/map/input.js" */
 
 /** Stands in for a buyer's selection, without its limits and rules. */
 class StaffSelection {
@@ -54,7 +54,7 @@ class StaffSelection {
 
 /** @typedef {Sale & {selection: StaffSelection}} StaffSale */
 
-/** An event's seats, kept up to date. @param {import("../../../types.js").FullEvent} event */
+/** An event's seats, kept up to date. @param {import("../../types.js").FullEvent} event */
 export function useStaffSale(event) {
   const [state, setState] = useState(/** @type {{sale?: StaffSale, error?: unknown}} */ ({}));
   const redraw = useRedraw();

@@ -1,10 +1,10 @@
 // The prices of a published event, and their correction.
 
-import { ApiError } from "../../../api.js";
-import { count, money } from "../../../format.js";
-import { t } from "../../../texts.js";
-import { Failure, useAction } from "../../../ui.js";
-import { html, useRef, useState } from "../../../vendor/preact.js";
+import { ApiError } from "../../shared/api.js";
+import { count, money } from "../../shared/format.js";
+import { t } from "../../shared/texts.js";
+import { Failure, useAction } from "../../shared/ui.js";
+import { html, useRef, useState } from "../../vendor/preact.js";
 import { useRead, write } from "../data.js";
 import { useBinding } from "../editor/binding.js";
 import { policyBody, policyForm } from "../editor/form.js";
@@ -12,7 +12,7 @@ import { PolicyChart, PolicyFields } from "../editor/pricing.js";
 import { fieldErrors, Opens, reasonOf, Section, Table } from "../parts.js";
 import { Parser, unscaled } from "../values.js";
 
-/** @import { FullEvent, Schema } from "../../../types.js" */
+/** @import { FullEvent, Schema } from "../../types.js" */
 
 /** @param {{event: FullEvent}} props */
 export function Prices({ event }) {

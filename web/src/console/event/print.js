@@ -1,13 +1,13 @@
 // Tickets on paper, through the browser's print view, and the QR codes of tickets and gates.
 
-import { longDate, money, timeOf, venueText } from "../../../format.js";
-import { t } from "../../../texts.js";
-import { html, render } from "../../../vendor/preact.js";
-import { encodeQR } from "../../../vendor/qr.js";
-import { placesText, sectionText } from "../../buy/parts.js";
+import { longDate, money, timeOf, venueText } from "../../shared/format.js";
+import { t } from "../../shared/texts.js";
+import { html, render } from "../../vendor/preact.js";
+import { encodeQR } from "../../vendor/qr.js";
+import { placesText, sectionText } from "../../shared/sale/parts.js";
 import { write } from "../data.js";
 
-/** @import { FullEvent, Schema } from "../../../types.js" */
+/** @import { FullEvent, Schema } from "../../types.js" */
 
 /** `Stalls, Row 6, seat 14`, or the name of an area. @param {{seat?: Schema<"Seat">, area?: Schema<"Area">}} ticket */
 export const placeOf = ({ seat, area }) =>
@@ -24,7 +24,7 @@ export function QrCode({ text, label }) {
 
 /** Opens the print view with the valid tickets of an order. @param {FullEvent} event @param {{id: string, receipt?: number}} order */
 export async function printTickets(event, order) {
-  /** @type {import("../../../types.js").List<Schema<"Ticket">>} */
+  /** @type {import("../../types.js").List<Schema<"Ticket">>} */
   const { data } = await write("POST", `/order/${order.id}/print`, undefined, { isQuiet: true });
   if (data.length === 0) throw new Error(t("c-nothing-to-print"));
   const { time_zone: zone } = event;

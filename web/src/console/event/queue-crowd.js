@@ -1,13 +1,13 @@
 // The people who are inside a queue's sale, by network. Staff select some, and void their places.
 
-import { t } from "../../../texts.js";
-import { announce, Dialog, Failure } from "../../../ui.js";
-import { html, useState } from "../../../vendor/preact.js";
+import { t } from "../../shared/texts.js";
+import { announce, Dialog, Failure } from "../../shared/ui.js";
+import { html, useState } from "../../vendor/preact.js";
 import { useRead, write } from "../data.js";
 import { Fields, Input, reasonField, Section } from "../parts.js";
 import { byNetwork } from "./queue-terms.js";
 
-/** @import { List, Schema } from "../../../types.js" */
+/** @import { List, Schema } from "../../types.js" */
 /** @typedef {Schema<"QueueVisitor">} Visitor */
 
 /** The list costs a node more than the queue's figures do. */

@@ -1,10 +1,10 @@
 // What organisers choose for the queue of an event, and what they read about it. Pure functions.
 
-import { shortDate } from "../../../format.js";
-import { t } from "../../../texts.js";
+import { shortDate } from "../../shared/format.js";
+import { t } from "../../shared/texts.js";
 import { instantOf, localOf, MINUTE } from "../values.js";
 
-/** @import { Schema } from "../../../types.js" */
+/** @import { Schema } from "../../types.js" */
 
 /** The public random number that the nodes can fetch by themselves. */
 const BEACON = "drand quicknet";

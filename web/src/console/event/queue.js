@@ -1,18 +1,18 @@
 // The queue of an event: organisers create it, watch it, and decide who enters.
 
-import { ApiError } from "../../../api.js";
-import { count, shortDate } from "../../../format.js";
-import { api } from "../../../shop.js";
-import { t } from "../../../texts.js";
-import { announce, Failure } from "../../../ui.js";
-import { html, useEffect, useLayoutEffect, useRef } from "../../../vendor/preact.js";
+import { ApiError } from "../../shared/api.js";
+import { count, shortDate } from "../../shared/format.js";
+import { api } from "../../shared/shop.js";
+import { t } from "../../shared/texts.js";
+import { announce, Failure } from "../../shared/ui.js";
+import { html, useEffect, useLayoutEffect, useRef } from "../../vendor/preact.js";
 import { useRead, write } from "../data.js";
 import { Fields, Figures, Input, reasonField, Section } from "../parts.js";
 import { Invalid, localOf, Parser } from "../values.js";
 import { Crowd } from "./queue-crowd.js";
 import { PROOFS, proposedEnd, stage, termsOf } from "./queue-terms.js";
 
-/** @import { FullEvent, Schema } from "../../../types.js" */
+/** @import { FullEvent, Schema } from "../../types.js" */
 /** @import { Read } from "../data.js" */
 
 const REFRESH_MS = 3000;

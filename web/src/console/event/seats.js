@@ -1,16 +1,16 @@
 // The seats of an event: block and allocate them, change the capacity of standing areas, and see the waiting list.
 
-import { count, shortDate } from "../../../format.js";
-import { BLOCKED, FREE } from "../../../map/state.js";
-import { t } from "../../../texts.js";
-import { Failure } from "../../../ui.js";
-import { html } from "../../../vendor/preact.js";
+import { count, shortDate } from "../../shared/format.js";
+import { BLOCKED, FREE } from "../../shared/map/state.js";
+import { t } from "../../shared/texts.js";
+import { Failure } from "../../shared/ui.js";
+import { html } from "../../vendor/preact.js";
 import { useList, useRead, write } from "../data.js";
 import { Ask, ListEnd, reasonField, Section, Table } from "../parts.js";
 import { Parser } from "../values.js";
 import { Chosen, Picker, useStaffSale } from "./picker.js";
 
-/** @import { Schema } from "../../../types.js" */
+/** @import { Schema } from "../../types.js" */
 /** @import { StaffSale } from "./picker.js" */
 /** @typedef {Record<string, string>} Values */
 
@@ -98,7 +98,7 @@ function Areas({ sale: { event, model } }) {
   <//>`;
 }
 
-/** @param {{event: import("../../../types.js").FullEvent, waiting: number}} props */
+/** @param {{event: import("../../types.js").FullEvent, waiting: number}} props */
 function Waiting({ event, waiting }) {
   /** @type {ReturnType<typeof useList<Schema<"WaitingBuyer">>>} */
   const list = useList(`/event/${event.id}/waitlist/entry`, { everyMs: 5000 });

@@ -1,9 +1,9 @@
 // The settings of a published event: the state of its sale, corrections, postponing and cancelling.
 
-import { ApiError } from "../../../api.js";
-import { t } from "../../../texts.js";
-import { announce, Dialog, Failure, useAction } from "../../../ui.js";
-import { html, useLayoutEffect, useState } from "../../../vendor/preact.js";
+import { ApiError } from "../../shared/api.js";
+import { t } from "../../shared/texts.js";
+import { announce, Dialog, Failure, useAction } from "../../shared/ui.js";
+import { html, useLayoutEffect, useState } from "../../vendor/preact.js";
 import { read, useList, useRead, write } from "../data.js";
 import { showRefusal, VenueFields } from "../editor.js";
 import { useBinding } from "../editor/binding.js";
@@ -13,7 +13,7 @@ import { Action, Ask, Section, sum } from "../parts.js";
 import { Invalid, Parser } from "../values.js";
 import { Prices } from "./prices.js";
 
-/** @import { FullEvent, Schema } from "../../../types.js" */
+/** @import { FullEvent, Schema } from "../../types.js" */
 /** @import { EventForm } from "../editor/form.js" */
 
 /** What staff can do with a sale, by its state. */

@@ -1,8 +1,8 @@
 // The checkout of one event: hold, pay, release. Needs neither the DOM nor the seating plan. Calls `changed` after each change.
 
-import { ApiError, newKey } from "./api.js";
+import { ApiError, newKey } from "../api.js";
 
-/** @import { Schema } from "./types.js" */
+/** @import { Schema } from "../../types.js" */
 /**
  * @typedef {Schema<"Hold">} Hold
  * @typedef {"choosing" | "holding" | "held" | "paying" | "pending" | "done"} Phase
@@ -39,7 +39,7 @@ export function stored(store, place) {
 
 export class Checkout {
   /**
-   * @param {import("./api.js").Api} api
+   * @param {import("../api.js").Api} api
    * @param {{id: string, name?: string, ticket_types?: Schema<"TicketType">[]}} event
    * @param {Store} store survives a reload
    */

@@ -1,18 +1,18 @@
 // The seat map on the page: its canvas, the card next to the mouse, the legend and the zoom buttons.
 
-import { money } from "../../format.js";
-import { MapInput } from "../../map/input.js";
-import { KINDS } from "../../map/model.js";
-import { SeatMap } from "../../map/render.js";
-import { FREE } from "../../map/state.js";
-import { SEAT_CLICK, View } from "../../map/view.js";
-import { t } from "../../texts.js";
+import { money } from "../format.js";
+import { MapInput } from "../map/input.js";
+import { KINDS } from "../map/model.js";
+import { SeatMap } from "../map/render.js";
+import { FREE } from "../map/state.js";
+import { SEAT_CLICK, View } from "../map/view.js";
+import { t } from "../texts.js";
 import { html, useLayoutEffect, useMemo, useRef, useState } from "../../vendor/preact.js";
 import { placesText, sectionText } from "./parts.js";
 
-/** @import { Sale } from "../../sale.js" */
-/** @import { Hit } from "../../map/input.js" */
-/** @import { Look } from "../../map/paint.js" */
+/** @import { Sale } from "./sale.js" */
+/** @import { Hit } from "../map/input.js" */
+/** @import { Look } from "../map/paint.js" */
 
 const STATES = ["free", "held", "sold", "blocked"];
 
@@ -27,7 +27,7 @@ export function seatText(sale, seat) {
   return model.kind[seat] > 0 ? `${first}, ${t(`kind-${KINDS[model.kind[seat]]}`)}` : first;
 }
 
-/** @param {Sale} sale @returns {import("../../map/render.js").Labels} */
+/** @param {Sale} sale @returns {import("../map/render.js").Labels} */
 function labelsOf(sale) {
   const { model, prices, event } = sale;
   // Formatting is too slow for each section in each frame.

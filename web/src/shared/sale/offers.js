@@ -1,12 +1,12 @@
 // Finds good seats for a party, and applies the seat rules of `ledger/src/seats/rules.rs` before the server does. Pure functions.
 
-import { FREE } from "./map/state.js";
+import { FREE } from "../map/state.js";
 
 const [ACCESSIBLE, COMPANION, RESTRICTED] = [1, 2, 3];
 const OFFERS_MAX = 6;
 
 /**
- * @typedef {import("./map/model.js").SeatModel} SeatModel
+ * @typedef {import("../map/model.js").SeatModel} SeatModel
  * @typedef {{seats: number[], level: number, cost: number}} Offer Adjacent seats. `level` is that of the most expensive one.
  * @typedef {object} Wish
  * @property {number} quantity
@@ -20,7 +20,7 @@ export const isOrdinary = (model, seat) => model.kind[seat] !== ACCESSIBLE && mo
 
 /**
  * The runs of adjacent seats in a row that pass a test, as `[first, end)`.
- * @param {SeatModel} model @param {import("./map/model.js").Row} row
+ * @param {SeatModel} model @param {import("../map/model.js").Row} row
  * @param {(seat: number) => boolean} passes
  */
 function* runsOf(model, { first, count }, passes) {
@@ -99,7 +99,7 @@ export function findOffers(model, states, amounts, wish) {
 /**
  * The best block of each price level in a row.
  * @param {SeatModel} model @param {Uint8Array} states @param {number[]} amounts @param {Wish} wish
- * @param {import("./map/model.js").Row} row
+ * @param {import("../map/model.js").Row} row
  */
 function bestInRow(model, states, amounts, { quantity, maxPrice, accessible, seed = 0 }, row) {
   const focal = model.focal ?? { x: (model.box.x0 + model.box.x1) / 2, y: model.box.y0 };

@@ -1,8 +1,8 @@
 // What the seat page and the checkout share: the names of seats, messages, and the stepper.
 
-import { listOf } from "../../format.js";
-import { t } from "../../texts.js";
-import { messageOf } from "../../ui.js";
+import { listOf } from "../format.js";
+import { t } from "../texts.js";
+import { messageOf } from "../ui.js";
 import { html, useReducer } from "../../vendor/preact.js";
 
 /** @typedef {{section?: string, row?: string, seat?: string}} Place */
@@ -37,10 +37,10 @@ export function rowsOf(places) {
 /** `Row 6, seats 14 and 15`. @param {Place[]} places */
 export const placesText = (places) => rowsOf(places).map(({ text }) => text).join("; ");
 
-/** @param {import("../../checkout.js").Notice} notice */
+/** @param {import("./checkout.js").Notice} notice */
 export const noticeText = (notice) => ("id" in notice ? t(notice.id, notice.args) : messageOf(notice.error));
 
-/** A message of the checkout, if there is one. @param {{notice: import("../../checkout.js").Notice | null}} props */
+/** A message of the checkout, if there is one. @param {{notice: import("./checkout.js").Notice | null}} props */
 export function Message({ notice }) {
   if (!notice) return null;
   const isCalm = "id" in notice && notice.id === "retrying";

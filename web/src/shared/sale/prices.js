@@ -6,19 +6,19 @@
  */
 
 export class Prices {
-  /** @param {{level: number, name?: string, price: import("./format.js").Money}[]} list */
+  /** @param {{level: number, name?: string, price: import("../format.js").Money}[]} list */
   constructor(list) {
     this.list = list;
     /** Currency and decimals of all prices. */
     this.unit = { currency: list[0]?.price.currency ?? "EUR", decimals: list[0]?.price.decimals ?? 2 };
   }
 
-  /** @param {number} level @returns {import("./format.js").Money} */
+  /** @param {number} level @returns {import("../format.js").Money} */
   of(level) {
     return this.list[level]?.price ?? { amount: 0, ...this.unit };
   }
 
-  /** @param {import("./map/model.js").SeatModel} model @param {Iterable<number>} seats @param {Map<number, number>} areas */
+  /** @param {import("../map/model.js").SeatModel} model @param {Iterable<number>} seats @param {Map<number, number>} areas */
   total(model, seats, areas) {
     let amount = 0;
     for (const seat of seats) amount += this.of(model.level[seat]).amount;

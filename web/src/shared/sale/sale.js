@@ -2,18 +2,18 @@
 
 import { Checkout } from "./checkout.js";
 import { LiveSeats } from "./live.js";
-import { SeatModel } from "./map/model.js";
-import { decodeStates, FREE, SeatStates } from "./map/state.js";
+import { SeatModel } from "../map/model.js";
+import { decodeStates, FREE, SeatStates } from "../map/state.js";
 import { Prices } from "./prices.js";
 import { Selection } from "./selection.js";
 
-/** @import { Schema } from "./types.js" */
+/** @import { Schema } from "../../types.js" */
 
 /** The log index in a revision (`group:index` or `group:index:incarnation`); 0 if there is none. @param {string | null} revision */
 const indexOf = (revision) => Number(revision?.split(":")[1]) || 0;
 
 export class Sale {
-  /** @param {import("./api.js").Api} api @param {Schema<"Event">} event */
+  /** @param {import("../api.js").Api} api @param {Schema<"Event">} event */
   static async load(api, event) {
     const plan = (/** @type {string} */ hash) => api.get(`/layout/${hash}/compact`);
     const [map, layout] = await Promise.all([api.get(`/event/${event.id}/seat`), plan(event.layout)]);
@@ -22,8 +22,8 @@ export class Sale {
   }
 
   /**
-   * @param {import("./api.js").Api} api @param {Schema<"Event">} event
-   * @param {Schema<"SeatMap"> & {$revision: string | null}} map @param {import("./map/model.js").Layout} layout
+   * @param {import("../api.js").Api} api @param {Schema<"Event">} event
+   * @param {Schema<"SeatMap"> & {$revision: string | null}} map @param {import("../map/model.js").Layout} layout
    */
   constructor(api, event, map, layout) {
     this.api = api;

@@ -1,7 +1,7 @@
 // The seats and places that a buyer has selected, until they are held. Survives a reload and a login. Does not use the DOM.
 
 import { selectionPlace, stored } from "./checkout.js";
-import { FREE } from "./map/state.js";
+import { FREE } from "../map/state.js";
 import { isOrdinary, orphans, withoutCompanion } from "./offers.js";
 
 /**
@@ -9,7 +9,7 @@ import { isOrdinary, orphans, withoutCompanion } from "./offers.js";
  * @typedef {{kind: "taken", seats: number[], instead: number[]}} Taken `instead` is a complete other selection, or empty
  * @typedef {Taken | {kind: "wheelchair" | "alone" | "companion" | "held", seats: number[]}} Advice
  */
-/** @import { Schema } from "./types.js" */
+/** @import { Schema } from "../../types.js" */
 
 /** The most seats and places in one hold. */
 const HOLD_MAX = 50;
@@ -17,8 +17,8 @@ const HOLD_MAX = 50;
 export class Selection {
   /**
    * @param {import("./checkout.js").Checkout} checkout
-   * @param {import("./map/model.js").SeatModel} model
-   * @param {import("./map/state.js").SeatStates} seats
+   * @param {import("../map/model.js").SeatModel} model
+   * @param {import("../map/state.js").SeatStates} seats
    * @param {Pick<Schema<"Event">, "id" | "layout" | "per_user_limit" | "orphan_rule">} event
    * @param {import("./checkout.js").Store} store
    */
@@ -155,7 +155,7 @@ export class Selection {
     return refusal;
   }
 
-  /** Turns a refusal about certain seats into advice. @param {import("./api.js").ApiError} refusal */
+  /** Turns a refusal about certain seats into advice. @param {import("../api.js").ApiError} refusal */
   refused({ code, problem }) {
     const indexes = (/** @type {{index: number}[]} */ list = []) => list.map(({ index }) => index);
     if (code === "orphan_seats") {

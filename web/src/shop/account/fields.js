@@ -1,7 +1,7 @@
 // The layout and the fields that the forms about accounts share.
 
-import { t } from "../../texts.js";
-import { Field } from "../../ui.js";
+import { t } from "../../shared/texts.js";
+import { Field } from "../../shared/ui.js";
 import { html } from "../../vendor/preact.js";
 
 /** @param {{title: string, lead: string, children: import("../../vendor/preact.js").ComponentChildren}} props */

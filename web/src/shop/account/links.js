@@ -1,10 +1,10 @@
 // The forms that mailed links open, and the one that asks for such a link. A link does nothing until the user confirms it.
 
-import { ApiError } from "../../api.js";
-import { AFTER_CONFIRMING, loginUrl, mailedToken, navigate, ownPage } from "../../router.js";
-import { api, session, useTitle } from "../../shop.js";
-import { t } from "../../texts.js";
-import { announce, Form } from "../../ui.js";
+import { ApiError } from "../../shared/api.js";
+import { AFTER_CONFIRMING, loginUrl, mailedToken, navigate, ownPage } from "../../shared/router.js";
+import { api, session, useTitle } from "../../shared/shop.js";
+import { t } from "../../shared/texts.js";
+import { announce, Form } from "../../shared/ui.js";
 import { html, useState } from "../../vendor/preact.js";
 import { EmailField, FormPage, NameField, NewPasswordField } from "./fields.js";
 

@@ -1,13 +1,13 @@
 // Tickets for an event without seats: a stepper for each area.
 
-import { money } from "../../format.js";
-import { t } from "../../texts.js";
-import { Failure, Lazy } from "../../ui.js";
+import { money } from "../../shared/format.js";
+import { t } from "../../shared/texts.js";
+import { Failure, Lazy } from "../../shared/ui.js";
 import { html } from "../../vendor/preact.js";
 import { Bar, useSale } from "./bar.js";
-import { Message, Stepper } from "./parts.js";
+import { Message, Stepper } from "../../shared/sale/parts.js";
 
-export const assets = ["buy.css", "buy.ftl"];
+export const assets = ["shared/sale/buy.css", "buy.ftl"];
 
 /** With this many places or fewer, an area says how many are left. */
 const FEW = 20;
@@ -23,7 +23,7 @@ export function Areas({ event }) {
       <${Lazy} load=${() => import("./waitlist.js")} name="Waitlist" event=${event} />
     </div>`;
   }
-  const line = (/** @type {import("../../map/model.js").Area} */ { name, level }, /** @type {number} */ area) => {
+  const line = (/** @type {import("../../shared/map/model.js").Area} */ { name, level }, /** @type {number} */ area) => {
     const [free, value] = [sale.freeIn(area), selection.areas.get(area) ?? 0];
     const set = (/** @type {number} */ quantity) => selection.setArea(area, quantity);
     const note = free === 0 ? t("sale-sold-out") : free <= FEW && html`<span class="signal">${t("sale-few", { count: free })}</span>`;

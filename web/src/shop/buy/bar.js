@@ -1,13 +1,13 @@
 // From a selection to the checkout: the bar with the total, and the dialog for a guest's details and a promo code.
 
-import { holdCountdown, money, saleNote, saleState } from "../../format.js";
-import { loginUrl, navigate } from "../../router.js";
-import { Sale } from "../../sale.js";
-import { api, session, useNow, useUser } from "../../shop.js";
-import { t } from "../../texts.js";
-import { Dialog, Field, Form } from "../../ui.js";
+import { holdCountdown, money, saleNote, saleState } from "../../shared/format.js";
+import { loginUrl, navigate } from "../../shared/router.js";
+import { Sale } from "../../shared/sale/sale.js";
+import { api, session, useNow, useUser } from "../../shared/shop.js";
+import { t } from "../../shared/texts.js";
+import { Dialog, Field, Form } from "../../shared/ui.js";
 import { html, useEffect, useLayoutEffect, useState } from "../../vendor/preact.js";
-import { noticeText, useRedraw } from "./parts.js";
+import { noticeText, useRedraw } from "../../shared/sale/parts.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
 

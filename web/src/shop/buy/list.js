@@ -1,18 +1,18 @@
 // Choosing without the map, for keyboards and screen readers: a section, then a row, then seats.
 
-import { money } from "../../format.js";
-import { FREE } from "../../map/state.js";
-import { t } from "../../texts.js";
+import { money } from "../../shared/format.js";
+import { FREE } from "../../shared/map/state.js";
+import { t } from "../../shared/texts.js";
 import { html, useLayoutEffect, useRef, useState } from "../../vendor/preact.js";
-import { ownSeats, seatText } from "./map.js";
-import { sectionText } from "./parts.js";
+import { ownSeats, seatText } from "../../shared/sale/map.js";
+import { sectionText } from "../../shared/sale/parts.js";
 
-/** @import { Sale } from "../../sale.js" */
+/** @import { Sale } from "../../shared/sale/sale.js" */
 
 /** @param {{first: number, count: number}} range */
 const seatsIn = ({ first, count }) => Array.from({ length: count }, (_, at) => first + at);
 
-/** @param {{sale: Sale, look: import("../../map/paint.js").Look}} props */
+/** @param {{sale: Sale, look: import("../../shared/map/paint.js").Look}} props */
 export function SeatList({ sale, look }) {
   const { model, seats, prices, selection } = sale;
   const [{ section, row }, go] = useState({ section: -1, row: -1 });

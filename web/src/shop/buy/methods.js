@@ -1,8 +1,8 @@
 // The ways to pay, by payment provider: Stripe's form, or the sandbox's test cards.
 
-import { CardForm } from "../../stripe.js";
-import { language, t } from "../../texts.js";
-import { Failure } from "../../ui.js";
+import { CardForm } from "../stripe.js";
+import { language, t } from "../../shared/texts.js";
+import { Failure } from "../../shared/ui.js";
 import { html, useEffect, useLayoutEffect, useRef, useState } from "../../vendor/preact.js";
 
 /**
@@ -30,7 +30,7 @@ export function TestCards({ onReady }) {
   return html`<fieldset class="test-cards"><legend>${t("test-mode")}</legend>${TEST_CARDS.map(card)}</fieldset>`;
 }
 
-/** @param {Props & {publishableKey: string, total: import("../../stripe.js").Total}} props */
+/** @param {Props & {publishableKey: string, total: import("../stripe.js").Total}} props */
 export function StripeCard({ publishableKey, total, onReady }) {
   const node = useRef(/** @type {HTMLElement | null} */ (null));
   const [state, setState] = useState(/** @type {{form?: CardForm, hasFailed?: boolean}} */ ({}));

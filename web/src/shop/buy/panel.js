@@ -1,16 +1,16 @@
 // Next to the map: what the party wants, offers that fit, the selection, and advice about it.
 
-import { money } from "../../format.js";
-import { FREE } from "../../map/state.js";
-import { findOffers, keepPositions, orphans } from "../../offers.js";
-import { t } from "../../texts.js";
+import { money } from "../../shared/format.js";
+import { FREE } from "../../shared/map/state.js";
+import { findOffers, keepPositions, orphans } from "../../shared/sale/offers.js";
+import { t } from "../../shared/texts.js";
 import { html, useId, useLayoutEffect, useMemo, useRef } from "../../vendor/preact.js";
-import { usePriceList } from "./map.js";
-import { noticeText, numbersText, placesText, sectionText, Stepper } from "./parts.js";
+import { usePriceList } from "../../shared/sale/map.js";
+import { noticeText, numbersText, placesText, sectionText, Stepper } from "../../shared/sale/parts.js";
 
-/** @import { Offer, Wish } from "../../offers.js" */
-/** @import { Sale } from "../../sale.js" */
-/** @import { Look } from "../../map/paint.js" */
+/** @import { Offer, Wish } from "../../shared/sale/offers.js" */
+/** @import { Sale } from "../../shared/sale/sale.js" */
+/** @import { Look } from "../../shared/map/paint.js" */
 
 /** The offers for a wish. While seats are sold, those that are still good stay where they are. @param {Sale} sale @param {Wish} wish */
 export function useOffers(sale, wish) {

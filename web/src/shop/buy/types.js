@@ -1,13 +1,13 @@
 // The choice of a type, such as "Child", for each ticket of a hold.
 
-import { ApiError } from "../../api.js";
-import { money, typePrice } from "../../format.js";
-import { t } from "../../texts.js";
-import { Failure } from "../../ui.js";
+import { ApiError } from "../../shared/api.js";
+import { money, typePrice } from "../../shared/format.js";
+import { t } from "../../shared/texts.js";
+import { Failure } from "../../shared/ui.js";
 import { html, useState } from "../../vendor/preact.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
-/** @import { Checkout, Hold, Types } from "../../checkout.js" */
+/** @import { Checkout, Hold, Types } from "../../shared/sale/checkout.js" */
 
 /** The ledger checks the same, but explains it only in English. @param {Schema<"TicketType">[]} types @param {Types} names */
 function brokenCondition(types, names) {

@@ -1,18 +1,18 @@
 // The waiting list of a sold-out event: joining it, and the user's position.
 
-import { ApiError } from "../../api.js";
-import { Checkout } from "../../checkout.js";
-import { money, shortDate } from "../../format.js";
-import { AFTER_CONFIRMING, loginUrl } from "../../router.js";
-import { api, useGet, useUser } from "../../shop.js";
-import { t } from "../../texts.js";
-import { Dialog, Field, Form, useAction } from "../../ui.js";
+import { ApiError } from "../../shared/api.js";
+import { Checkout } from "../../shared/sale/checkout.js";
+import { money, shortDate } from "../../shared/format.js";
+import { AFTER_CONFIRMING, loginUrl } from "../../shared/router.js";
+import { api, useGet, useUser } from "../../shared/shop.js";
+import { t } from "../../shared/texts.js";
+import { Dialog, Field, Form, useAction } from "../../shared/ui.js";
 import { html, useId, useMemo, useState } from "../../vendor/preact.js";
-import { Message, Stepper, useRedraw } from "./parts.js";
+import { Message, Stepper, useRedraw } from "../../shared/sale/parts.js";
 
 /** @import { List, Schema } from "../../types.js" */
 
-export const assets = ["buy.css", "buy.ftl"];
+export const assets = ["shared/sale/buy.css", "buy.ftl"];
 
 const QUANTITY_MAX = 8;
 
@@ -76,7 +76,7 @@ export function Waitlist({ event }) {
   </div>`;
 }
 
-/** @param {import("../../checkout.js").Notice | null} notice */
+/** @param {import("../../shared/sale/checkout.js").Notice | null} notice */
 const isUnconfirmed = (notice) =>
   notice && "error" in notice && notice.error instanceof ApiError && notice.error.code === "email_unconfirmed";
 

@@ -1,9 +1,9 @@
 // How a dynamic price has moved between its floor and its ceiling, and the corrections of prices.
 
-import { money, shortDate } from "../../format.js";
-import { api } from "../../shop.js";
-import { t } from "../../texts.js";
-import { Failure, useAction } from "../../ui.js";
+import { money, shortDate } from "../../shared/format.js";
+import { api } from "../../shared/shop.js";
+import { t } from "../../shared/texts.js";
+import { Failure, useAction } from "../../shared/ui.js";
 import { html, useEffect, useState } from "../../vendor/preact.js";
 
 /** @import { List, Schema } from "../../types.js" */

@@ -1,9 +1,9 @@
 // The one next step on an event's page: choose seats, pick a number of tickets, wait for the sale, queue, or join the waiting list.
 
-import { countdown, isOver, longDate, saleNote, saleState } from "../../format.js";
-import { useNow } from "../../shop.js";
-import { t } from "../../texts.js";
-import { Lazy } from "../../ui.js";
+import { countdown, isOver, longDate, saleNote, saleState } from "../../shared/format.js";
+import { useNow } from "../../shared/shop.js";
+import { t } from "../../shared/texts.js";
+import { Lazy } from "../../shared/ui.js";
 import { html } from "../../vendor/preact.js";
 
 /** @import { FullEvent } from "../../types.js" */

@@ -1,10 +1,10 @@
 // What the user can do with a ticket: transfer it, return it, save it, or replace its code.
 
-import { newKey } from "../../api.js";
-import { isOver, isUndated, money, refundText } from "../../format.js";
-import { api, session, useGet } from "../../shop.js";
-import { t } from "../../texts.js";
-import { announce, Dialog, download, Failure, Field, Form, useAction } from "../../ui.js";
+import { newKey } from "../../shared/api.js";
+import { isOver, isUndated, money, refundText } from "../../shared/format.js";
+import { api, session, useGet } from "../../shared/shop.js";
+import { t } from "../../shared/texts.js";
+import { announce, Dialog, download, Failure, Field, Form, useAction } from "../../shared/ui.js";
 import { html, useState } from "../../vendor/preact.js";
 import { placeOf } from "../tickets.js";
 import { AccountOffer } from "./guest.js";

@@ -1,8 +1,8 @@
 // The offer of an account to a guest.
 
-import { session } from "../../shop.js";
-import { t } from "../../texts.js";
-import { Form } from "../../ui.js";
+import { session } from "../../shared/shop.js";
+import { t } from "../../shared/texts.js";
+import { Form } from "../../shared/ui.js";
 import { html } from "../../vendor/preact.js";
 
 /** A guest has not proved that the address is theirs, so the account is created through a mailed link. @param {{why: string}} props */

@@ -1,12 +1,12 @@
 // What may become a ticket: transfers that are offered to the user, and their waiting lists.
 
-import { newKey } from "../../api.js";
-import { holdPlace, stored } from "../../checkout.js";
-import { shortDate } from "../../format.js";
-import { loginUrl } from "../../router.js";
-import { api, useEvent, useGet, useInterval } from "../../shop.js";
-import { t } from "../../texts.js";
-import { Failure, useAction } from "../../ui.js";
+import { newKey } from "../../shared/api.js";
+import { holdPlace, stored } from "../../shared/sale/checkout.js";
+import { shortDate } from "../../shared/format.js";
+import { loginUrl } from "../../shared/router.js";
+import { api, useEvent, useGet, useInterval } from "../../shared/shop.js";
+import { t } from "../../shared/texts.js";
+import { Failure, useAction } from "../../shared/ui.js";
 import { html, useEffect, useState } from "../../vendor/preact.js";
 import { placeOf } from "../tickets.js";
 

@@ -1,6 +1,6 @@
 // Keeps the tickets on the screen and on the device up to date.
 
-import { api, session, useInterval } from "../../shop.js";
+import { api, session, useInterval } from "../../shared/shop.js";
 import { useEffect, useRef, useState } from "../../vendor/preact.js";
 import { fetchTickets, storedTickets, storeTickets } from "./wallet.js";
 

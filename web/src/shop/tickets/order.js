@@ -1,14 +1,14 @@
 // What the user sees after paying, or on their return from the bank.
 
-import { AddressDialog } from "../../address.js";
-import { ApiError } from "../../api.js";
-import { longDate, money, startText } from "../../format.js";
-import { colorsOf, Poster } from "../../poster.js";
-import { navigate } from "../../router.js";
-import { storedHolds } from "../../shell.js";
-import { session, useGet, useInterval } from "../../shop.js";
-import { t } from "../../texts.js";
-import { announce, Dialog, Failure } from "../../ui.js";
+import { AddressDialog } from "../address.js";
+import { ApiError } from "../../shared/api.js";
+import { longDate, money, startText } from "../../shared/format.js";
+import { colorsOf, Poster } from "../../shared/poster.js";
+import { navigate } from "../../shared/router.js";
+import { storedHolds } from "../../shared/shell.js";
+import { session, useGet, useInterval } from "../../shared/shop.js";
+import { t } from "../../shared/texts.js";
+import { announce, Dialog, Failure } from "../../shared/ui.js";
 import { html, useEffect, useState } from "../../vendor/preact.js";
 import { AccountOffer } from "./guest.js";
 import { isOwned } from "./wallet.js";

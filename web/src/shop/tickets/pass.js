@@ -1,9 +1,9 @@
 // The tickets of one event on the whole screen, side by side, for the door.
 
-import { isUndated, reentryText, startText, timeOf, venueText } from "../../format.js";
-import { colorsOf, Poster } from "../../poster.js";
-import { useTitle } from "../../shop.js";
-import { t } from "../../texts.js";
+import { isUndated, reentryText, startText, timeOf, venueText } from "../../shared/format.js";
+import { colorsOf, Poster } from "../../shared/poster.js";
+import { useTitle } from "../../shared/shop.js";
+import { t } from "../../shared/texts.js";
 import { html, useLayoutEffect, useMemo, useRef, useState } from "../../vendor/preact.js";
 import { encodeQR } from "../../vendor/qr.js";
 import { placeOf, stateOf } from "../tickets.js";

@@ -1,6 +1,6 @@
 // The user's tickets on this device, so that they open without a network or a quorum. Does not use the DOM.
 
-import { isOver, isUndated } from "../../format.js";
+import { isOver, isUndated } from "../../shared/format.js";
 
 /** @import { List, Schema } from "../../types.js" */
 /** A ticket with `?expand=event`. @typedef {Omit<Schema<"Ticket">, "event"> & {event: Schema<"Event">}} Ticket */
@@ -28,7 +28,7 @@ export function storeTickets(store, user, tickets) {
 
 /**
  * Reads all tickets. If a part of the cluster did not respond, the tickets that it would know stay as they were.
- * @param {import("../../api.js").Api} api
+ * @param {import("../../shared/api.js").Api} api
  * @param {Ticket[]} known
  * @returns {Promise<{tickets: Ticket[], isComplete: boolean}>}
  */
