@@ -100,6 +100,13 @@ fn escaped(text: &str) -> String {
     safe.to_string()
 }
 
+/// The text of a file in `web/`.
+macro_rules! web {
+    ($path:literal) => {
+        include_str!(concat!(env!("CARGO_MANIFEST_DIR"), "/../web/", $path))
+    };
+}
+
 static PAGE: LazyLock<Page> = LazyLock::new(Page::new);
 
 /// The document as it is sent.
@@ -113,8 +120,12 @@ struct Page {
 
 impl Page {
     fn new() -> Self {
+        // Each module comes after those that it imports.
+        let modules = [web!("src/wait/sha256.js"), web!("src/wait/draw.js"), web!("src/wait/status.js"), web!("src/wait/wait.js")];
         // Comments and indentation are for those who read the source.
-        let lines = include_str!("../../../../web/templates/wait.html").lines().map(str::trim).filter(|line| !line.starts_with("//"));
+        let code = without(&without(&modules.concat(), "/**", "*/"), "\nimport ", ";");
+        let source = web!("templates/wait.html").replace("</script>", &format!("\n{code}</script>"));
+        let lines = source.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with("//"));
         let text = lines.collect::<Vec<_>>().join("\n");
         let hash = |from, to| BASE64.encode(sha256(&[between(&text, from, to).as_bytes()]).0);
         let (script, style) = (hash("<script type=\"module\">", "</script>"), hash("<style>", "</style>"));
@@ -133,6 +144,12 @@ impl Page {
         response.headers_mut().insert(header::CONTENT_SECURITY_POLICY, self.policy.clone());
         response
     }
+}
+
+/// Removes every part that starts with `from` and ends with `to`.
+fn without(text: &str, from: &str, to: &str) -> String {
+    let mut parts = text.split(from);
+    parts.next().into_iter().chain(parts.map(|part| part.split_once(to).map_or("", |(_, rest)| rest))).collect()
 }
 
 /// The text between two others; empty if they are not there.

@@ -1,0 +1,342 @@
+// The waiting page of a queue: joins, polls and enters.
+// The node concatenates the modules of this folder into templates/wait.html, without their imports and comments. So they can import only
+// each other, and their top-level names must differ.
+
+import { fault } from "./draw.js";
+import { isSolved } from "./sha256.js";
+import { count, duration, pause, prices, tell, time } from "./status.js";
+
+/** @import { FullEvent, Schema } from "../types.js" */
+/** @import { Own, Place, Status } from "./status.js" */
+/** @typedef {Error & {status?: number, reason?: string}} Refusal */
+/** @typedef {[body: string, email?: string]} Proof */
+/** @typedef {{label?: string, hint?: string, fields?: Field[], prove: () => Proof | Promise<Proof>}} Way */
+/** @typedef {"email" | "password" | "code"} Field */
+/** @typedef {Record<Field, HTMLInputElement> & {go: HTMLButtonElement, share: HTMLProgressElement, waitlist: HTMLAnchorElement}} Controls */
+
+const sleep = (/** @type {number} */ seconds) => new Promise((done) => setTimeout(done, seconds * 1000));
+/** @template {string} Id @param {Id} id */
+const $ = (id) => /** @type {Id extends keyof Controls ? Controls[Id] : HTMLElement} */ (document.getElementById(id));
+
+async function start() {
+  const id = location.pathname.split("/")[2];
+  const path = `/event/${id}/queue`;
+  const KEY = `boxoffice.queue.${id}`;
+  // Whether somebody has logged in here. The main page uses it, too.
+  const USER = "boxoffice.user";
+  const stored = (/** @type {string} */ key) => {
+    try {
+      return JSON.parse(localStorage.getItem(key) ?? "null");
+    } catch {
+      return null;
+    }
+  };
+  const store = (/** @type {string} */ key, /** @type {unknown} */ value) => {
+    try {
+      localStorage.setItem(key, JSON.stringify(value));
+    } catch {
+      // Without storage, the place is found again by the proof of identity.
+    }
+  };
+  /** @type {Own} */
+  let own = stored(KEY) ?? {};
+  const keep = (/** @type {Own} */ change) => store(KEY, (own = { ...own, ...change }));
+  let /** @type {Schema<"Queue">} */ queue;
+  let /** @type {FullEvent} */ event;
+  let /** @type {Schema<"QueueDraw">} */ terms;
+  let /** @type {Status} */ told;
+  let /** @type {{name: string, proof: Proof} | undefined} */ invitation;
+  let [isBusy, isMailed, asksEmail, hasAccount] = [false, false, false, stored(USER)];
+  let [way, said, due, wake, ahead] = [0, "", 0, () => {}, 0];
+  // The incarnation of the cluster for which this tab has read the terms. The place is shared with other tabs, so it cannot tell.
+  let /** @type {number} */ termsLife;
+  const now = () => Date.now() + ahead;
+  const typed = (/** @type {Field} */ field) => ($(field).disabled ? undefined : $(field).value);
+
+  /**
+   * Sends a request until its outcome is known. Each request of this page can be repeated without a further effect.
+   * @param {string} method @param {string} to @param {string} [body] @param {string} [pass]
+   */
+  async function send(method, to, body, pass) {
+    for (let attempt = 1; ; attempt++) {
+      let [status, answer, after] = [0, /** @type {any} */ ({}), 0];
+      try {
+        const headers = { ...(body && { "Content-Type": "application/json" }), ...(pass && { "Boxoffice-Pass": pass }) };
+        const response = await fetch(to, { method, headers, body, signal: AbortSignal.timeout?.(15000) });
+        after = Number(response.headers.get("retry-after"));
+        answer = await response.json();
+        status = response.status;
+      } catch {
+        // No response, or not one of a node.
+      }
+      $("note").textContent = "";
+      if (answer.object) return answer;
+      const isLong = status === 429 && method === "POST" && after > 60;
+      if (isLong || (status >= 400 && status < 500 && status !== 429)) {
+        const errors = answer.errors?.map((/** @type {{pointer: string, detail: string}} */ error) => `${error.pointer.replace(/\W/g, "")}: ${error.detail}.`).join(" ");
+        const text = isLong ? `Too many requests. Try again in ${duration(after)}.` : errors || answer.detail;
+        throw Object.assign(new Error(text), { status, reason: answer.reason ?? answer.errors?.[0].code });
+      }
+      $("note").textContent = status ? "Many people are here right now. Trying again ..." : "No connection. Trying again ...";
+      await sleep((after || Math.min(30, 2 ** attempt)) * (1 + Math.random() / 2));
+    }
+  }
+  const read = async () => {
+    queue = await send("GET", path);
+    // A cache may have kept the response for some seconds.
+    ahead = Date.parse(queue.as_of) - Date.now();
+    if (Math.abs(ahead) < 15000) ahead = 0;
+    return queue;
+  };
+  const readEvent = async () => (event = await send("GET", `/event/${id}?expand=venue`));
+  const readTerms = async () => (terms = await send("GET", `${path}/draw`));
+
+  /** Renews the log-in of this browser, which can have ended. Returns the address of its account, unless it is a guest's. */
+  async function refresh() {
+    const session = await send("POST", "/session/refresh").catch(() => null);
+    hasAccount = session && session.user.role !== "guest";
+    return hasAccount && session.user.email;
+  }
+
+  /** @param {string} to @param {{email?: string, password?: string}} account */
+  async function logIn(to, account) {
+    store(USER, (await send("POST", to, JSON.stringify(account))).user);
+    return account.email;
+  }
+
+  /** A proof of work. The numbers are random, because two people with the same solution would have one place. */
+  async function work() {
+    const hour = Math.floor(now() / 3600000);
+    for (;;) {
+      const head = Math.ceil(Math.random() * 1.8e13);
+      for (let tail = 0; tail < 1000000; tail++) {
+        const nonce = `${head}${String(tail).padStart(6, "0")}`;
+        if (isSolved(`${id}:${hour}:${nonce}`)) return `{"work":{"hour":${hour},"nonce":${nonce}}}`;
+        if (tail % 10000 === 0) await sleep(0);
+      }
+    }
+  }
+
+  /** @returns {Promise<Proof>} */
+  async function proveAccount() {
+    const email = await refresh();
+    if (!email) throw new Error("You are not logged in.");
+    return ["{}", email];
+  }
+
+  /** The ways to join, the best one first. Each returns the body with the proof, and the e-mail address if it is known. @returns {Way[]} */
+  function ways() {
+    const accepts = (/** @type {Schema<"QueueDraw">["identities"][number]} */ name) => terms.identities.includes(name);
+    const [byAccount, email] = [accepts("account"), typed("email")];
+    /** @returns {Proof} */
+    const byMail = () => [JSON.stringify({ email, code: typed("code") }), email];
+    const { name, proof } = invitation ?? {};
+    if (proof) return [{ hint: `You join as ${name}.`, prove: () => proof }];
+    if (isMailed) return [{ hint: "We are sending you a code. This can take some minutes.", fields: ["email", "code"], prove: byMail }];
+    /** @type {(Way | false)[]} */
+    const all = [
+      byAccount && hasAccount && { label: "Join with your account", prove: proveAccount },
+      accepts("mail") && { label: "Send me a code", fields: ["email"], prove: byMail },
+      accepts("work") && { prove: async () => [await work()] },
+      byAccount && !hasAccount && {
+        label: "Log in and join",
+        fields: ["email", "password"],
+        prove: async () => ["{}", await logIn("/session", { email, password: typed("password") })],
+      },
+    ];
+    return all.filter((one) => !!one);
+  }
+
+  /** @param {Schema<"QueuePlace">} place */
+  const placed = (place) => keep({ place: { ...place, life: queue.incarnation, promised: terms.draw ? "" : terms.commitment } });
+
+  /** Joins, or finds the place again. */
+  async function join() {
+    if (!own.pass) {
+      const all = ways();
+      const [body, email] = await all[way % all.length].prove();
+      invitation = undefined;
+      const { pass } = await send("POST", `${path}/pass`, body);
+      isMailed = !pass;
+      if (isMailed) return;
+      own = {};
+      keep({ pass, email });
+    }
+    try {
+      placed(await send("POST", path, undefined, own.pass));
+    } catch (error) {
+      if (/** @type {Refusal} */ (error).status === 422) keep({ pass: undefined, place: undefined });
+      throw error;
+    }
+  }
+
+  async function enterAsGuest() {
+    const email = own.email ?? typed("email");
+    asksEmail = !email;
+    if (asksEmail) throw new Error("Enter your e-mail address. Your tickets are sent there.");
+    await logIn("/user/guest", { email });
+  }
+
+  const complain = (/** @type {Error} */ error) => ($("error").textContent = error.message);
+
+  /** Enters with the account of this browser, or else as a guest. */
+  async function enter() {
+    const accounts = [refresh, enterAsGuest];
+    for (;;) {
+      try {
+        return keep({ session: await send("POST", `${path}/enter`, undefined, own.pass) });
+      } catch (error) {
+        const { status, reason } = /** @type {Refusal} */ (error);
+        const isOther = reason === "other_person";
+        if (isOther && accounts.length > 1) accounts.shift();
+        const next = (isOther || status === 401) && accounts.shift();
+        if (reason === "join_again") keep({ place: undefined });
+        if (reason === "wait") await join();
+        if (!next) throw error;
+        await next();
+      }
+    }
+  }
+
+  async function act() {
+    isBusy = true;
+    $("error").textContent = "";
+    render();
+    try {
+      if (told.can === "join") await join();
+      else {
+        if (told.can === "enter") await enter();
+        location.assign(`/e/${id}/seats`);
+      }
+    } catch (error) {
+      complain(/** @type {Error} */ (error));
+      // After a link that was not valid, the previous place counts again.
+      own = stored(KEY) ?? own;
+    }
+    isBusy = false;
+    render();
+    if (isMailed) $("code").focus();
+  }
+
+  function render() {
+    told = tell({ queue, terms, event, own, now: now() });
+    const { title, text, can, share } = told;
+    /** @type {Partial<Way>[]} */
+    const all = can === "join" && !own.pass ? ways() : [{}];
+    const { label, hint, fields = [] } = all[way % all.length] ?? { hint: "You need an invitation. Open the link in it." };
+    if (can === "enter" && asksEmail) fields.push("email");
+    for (const field of /** @type {Field[]} */ (["email", "password", "code"])) $(field).disabled = $(`for-${field}`).hidden = !fields.includes(field);
+    $("title").textContent = title;
+    $("text").textContent = `${text} ${hint ?? (can === "enter" && own.email ? `You enter as ${own.email}.` : "")}`;
+    $("other").hidden = all.length < 2 && !isMailed;
+    $("other").textContent = isMailed ? "No e-mail? Try again" : "Join in another way";
+    $("share").hidden = share === undefined;
+    $("share").value = share ?? 0;
+    $("form").hidden = !can || !all.length;
+    $("go").disabled = isBusy;
+    $("go").textContent = isBusy ? "One moment ..." : (label ?? { join: "Join the queue", enter: "Enter and choose seats", choose: "Choose seats" }[can ?? "join"]);
+    $("waitlist").hidden = queue.free > 0 || queue.sale !== "on_sale";
+    $("free").textContent = count(queue.free);
+    $("price").textContent = prices(queue.price, event.prices[0]?.decimals ?? 2);
+    $("count").textContent = count(queue.count);
+    const next = terms.closing?.early === 0 ? "None, nobody joined early" : time(queue.closes_at);
+    $("draw").textContent = terms.draw ? "Has taken place" : next;
+    $("check").hidden = !(terms.draw && terms.closing && own.place && own.place.number < terms.closing.early);
+    $("facts").hidden = false;
+    document.title = `${title} - ${event.name}`;
+    // Only what changes for the person is announced, not every new number.
+    if (title !== said) $("live").textContent = `${title}. ${text}`;
+    said = title;
+    return told;
+  }
+
+  /** Recomputes the draw, on request. */
+  async function check() {
+    try {
+      const place = /** @type {Place} */ (own.place);
+      const proof = await send("GET", `${path}/proof/${place.number}`);
+      const right = `Your browser has recomputed it: you are in the list of the draw as number ${count(place.number + 1)}, and your position follows from the promised secret.`;
+      $("checked").textContent = fault(place, /** @type {Required<typeof terms>} */ (terms), proof, place.promised) || right;
+    } catch (error) {
+      $("checked").textContent = /** @type {Error} */ (error).message;
+    }
+  }
+
+  /**
+   * Follows a restore of the cluster from a backup: the draw can change, and joins can be lost. So everyone joins again, and gets the same
+   * number if it was kept. If that fails, the next poll tries again.
+   */
+  async function follow() {
+    const isOld = queue.state !== "joining" && (!terms.closing || (queue.distinct && !terms.draw));
+    if (isOld || termsLife !== queue.incarnation) await readTerms();
+    termsLife = queue.incarnation;
+    if (own.pass && own.place && own.place.life !== queue.incarnation) await join().then(() => ($("error").textContent = ""), complain);
+    if (queue.sale !== "on_sale" && Date.parse(event.on_sale_at ?? "") < now()) await readEvent();
+  }
+
+  $("form").onsubmit = (submitted) => {
+    submitted.preventDefault();
+    act();
+  };
+  $("other").onclick = () => {
+    way += isMailed ? 0 : 1;
+    isMailed = false;
+    render();
+  };
+  $("check").onclick = check;
+  $("waitlist").href = `/e/${id}`;
+  // Another tab has changed something.
+  addEventListener("storage", ({ key }) => {
+    if (key !== KEY || !queue) return;
+    own = stored(KEY) ?? {};
+    render();
+  });
+  // While a phone sleeps, its timers stop.
+  document.addEventListener("visibilitychange", () => document.hidden || Date.now() < due || wake());
+
+  try {
+    [queue, event, terms] = await Promise.all([read(), readEvent(), readTerms()]);
+  } catch (error) {
+    if (/** @type {Refusal} */ (error).status === 404) return location.replace(`/e/${id}`);
+    throw error;
+  }
+  termsLife = queue.incarnation;
+  $("name").textContent = event.name;
+  $("band").style = `background: ${event.colors.ground}; color: ${event.colors.text}`;
+  const { name, city } = event.venue;
+  /** @type {Intl.DateTimeFormatOptions} */
+  const day = { weekday: "long", day: "numeric", month: "long", year: "numeric", hour: "2-digit", minute: "2-digit", timeZone: event.time_zone };
+  const start = event.date_unknown ? "Postponed" : new Date(event.starts_at).toLocaleString("en-GB", day);
+  $("when").textContent = [start, name, city].filter(Boolean).join(", ");
+  // A link from an e-mail or a partner has a proof of identity behind the #, which is not sent to servers. The person must confirm it, because
+  // somebody else could have sent the link.
+  const { email, code, name: fan, signature } = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
+  if (code) invitation = { name: email, proof: [JSON.stringify({ email, code }), email] };
+  if (signature) invitation = { name: fan, proof: [JSON.stringify({ partner: { name: fan, signature } })] };
+  if (invitation) own = {};
+  history.replaceState(null, "", location.pathname);
+  for (;;) {
+    await follow();
+    const { isOver, wait = Infinity } = render();
+    if (isOver) return;
+    const opens = queue.sale === "on_sale" ? NaN : Date.parse(event.on_sale_at ?? "") - now();
+    const draws = ["joining", "drawing"].includes(queue.state) ? Date.parse(queue.closes_at) + (terms.beacon ? 75000 : 15000) - now() : NaN;
+    const seconds = pause(wait, [opens / 1000, draws / 1000], terms.spread_s);
+    due = Date.now() + seconds * 1000;
+    await new Promise((done) => {
+      wake = () => done(null);
+      setTimeout(done, seconds * 1000);
+    });
+    const wasPaused = queue.state === "paused";
+    await read();
+    // A refusal during the pause no longer applies.
+    if (wasPaused && queue.state !== "paused") $("error").textContent = "";
+  }
+}
+
+if (globalThis.document) {
+  start().catch((error) => {
+    $("title").textContent = "Something went wrong";
+    $("text").textContent = error.message;
+  });
+}
