@@ -15,6 +15,7 @@ export async function useStripe(page) {
   const file = (name) => (route) => route.fulfill({ path: fileURLToPath(new URL(name, import.meta.url)) });
   await page.route("https://js.stripe.com/*/stripe.js", file("stripe.js"));
   await page.route("https://js.stripe.com/frame.html?*", file("stripe.html"));
+  await page.route("https://js.stripe.com/frame.js", file("stripe-frame.mjs"));
   await page.route("https://api.stripe.com/**", async (route) => {
     await route.fulfill({ response: await route.fetch({ url: new URL(new URL(route.request().url()).pathname, SANDBOX_URL).href }) });
   });

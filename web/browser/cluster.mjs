@@ -20,7 +20,7 @@ export async function eventually(what, ask) {
 }
 
 /** Sends a request until it has succeeded, and returns the body. A refusal fails the test. */
-export function call(method, path, { body, token } = {}) {
+export function call(method, path, { body = undefined, token = undefined } = {}) {
   const headers = { "Content-Type": "application/json", "Idempotency-Key": randomUUID(), ...(token && { Authorization: `Bearer ${token}` }) };
   return eventually(`${method} ${path}`, async () => {
     const response = await fetch(BASE_URL + path, { method, headers, body: body && JSON.stringify(body) });
@@ -51,7 +51,10 @@ export function hall(rows = 6, seats = 12) {
   return { name: "Hall", categories: [{ name: "Front" }, { name: "Back" }], zones, size: { width: 1000, height: 1000 } };
 }
 
-/** Creates a venue and an event, and returns the event when lists show it. Other fields go into the body of `POST /event`. */
+/**
+ * Creates a venue and an event, and returns the event when lists show it. Other fields go into the body of `POST /event`.
+ * @param {Record<string, any>} options
+ */
 export async function createEvent({ plan = hall(), city = "Berlin", ...fields } = {}) {
   const venue = await asStaff("POST", "/venue", { name: "Arena North", city, country: "DE", time_zone: "Europe/Berlin" });
   await asStaff("POST", `/venue/${venue.id}/plan`, plan);

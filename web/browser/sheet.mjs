@@ -132,7 +132,7 @@ try {
   for (const [name, url] of Object.entries({ ...forAll, ...forFan })) weights.push(await weigh(browser, name, url, name in forFan && fan));
   console.table(weights);
   const layout = await fetch(`${BASE_URL}/layout/${stadium.layout}/compact`, { headers: { "Accept-Encoding": "gzip" } });
-  console.log(`the stadium's layout: ${Math.round(layout.headers.get("content-length") / 1000)} kB`);
+  console.log(`the stadium's layout: ${Math.round(Number(layout.headers.get("content-length")) / 1000)} kB`);
   console.log(`${folder}/sheet.png`);
 } finally {
   await browser.close();

@@ -136,7 +136,7 @@ scenario("a fan changes their name, downloads their data, and deletes their acco
   await press(page, "Namen ändern");
   await heading(page, "Ada King");
   const [file] = await Promise.all([page.waitForEvent("download"), press(page, "Meine Daten herunterladen")]);
-  assert.equal(JSON.parse(await readFile(await file.path())).user.name, "Ada King");
+  assert.equal(JSON.parse(await readFile(await file.path(), "utf8")).user.name, "Ada King");
 
   await press(page, "Mein Konto löschen");
   await page.fill("dialog input", PASSWORD);

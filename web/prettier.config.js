@@ -1,0 +1,28 @@
+// Prettier, with the width of rustfmt and two exceptions.
+
+import { builders, utils } from "prettier/doc";
+import * as babel from "prettier/plugins/babel";
+import * as scripts from "prettier/plugins/estree";
+import * as styles from "prettier/plugins/postcss";
+
+/** htm's markup stays as it was written, also inside `${...}`. */
+const estree = {
+  ...scripts.printers.estree,
+  embed: undefined,
+  hasPrettierIgnore(path) {
+    if (path.node.tag?.name === "html") path.node.quasi.prettierIgnore = true;
+    return scripts.printers.estree.hasPrettierIgnore(path);
+  },
+};
+
+/** A CSS rule that fits on one line stays on one line. Otherwise, the style sheets would be four times as long. */
+const postcss = {
+  ...styles.printers.postcss,
+  print(path, ...rest) {
+    const printed = styles.printers.postcss.print(path, ...rest);
+    if (path.node.type !== "css-rule") return printed;
+    return builders.group(utils.mapDoc(printed, (part) => (part.type === "break-parent" ? "" : part.hard ? builders.line : part)));
+  },
+};
+
+export default { printWidth: 140, objectWrap: "collapse", plugins: [{ parsers: { ...babel.parsers, ...styles.parsers }, printers: { estree, postcss } }] };
