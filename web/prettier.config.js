@@ -25,4 +25,8 @@ const postcss = {
   },
 };
 
-export default { printWidth: 140, objectWrap: "collapse", plugins: [{ parsers: { ...babel.parsers, ...styles.parsers }, printers: { estree, postcss } }] };
+export default {
+  printWidth: 140,
+  objectWrap: "collapse",
+  plugins: [{ parsers: { ...babel.parsers, ...styles.parsers }, printers: { estree, postcss } }],
+};

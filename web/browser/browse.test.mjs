@@ -7,7 +7,11 @@ import { asStaff, call, createEvent, eventually } from "./cluster.mjs";
 import { assertAccessible, heading, PHONE, scenario } from "./harness.mjs";
 
 /** A word that no other event has. */
-const newWord = () => `Z${randomUUID().replace(/[^a-f]/g, "").padEnd(6, "k").slice(0, 8)}`;
+const newWord = () =>
+  `Z${randomUUID()
+    .replace(/[^a-f]/g, "")
+    .padEnd(6, "k")
+    .slice(0, 8)}`;
 
 scenario("a fan finds an event with the keyboard, and sees its price move", async (device) => {
   const name = `${newWord()} Quartet`;

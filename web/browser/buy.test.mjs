@@ -172,7 +172,15 @@ scenario("when the time is up, the same seats can be held again", async (device)
 });
 
 scenario("an event without seats has steppers, and a code makes its tickets free", async (device) => {
-  const floor = { label: "Floor", capacity: 50, categoryKey: 1, points: [{ x: 0, y: 0 }, { x: 200, y: 100 }] };
+  const floor = {
+    label: "Floor",
+    capacity: 50,
+    categoryKey: 1,
+    points: [
+      { x: 0, y: 0 },
+      { x: 200, y: 100 },
+    ],
+  };
   const plan = { name: "Club", categories: { list: [{ key: 1, label: "Floor" }] }, subChart: { generalAdmissionAreas: [floor] } };
   const event = await createEvent({ plan, prices: { Floor: 2800 } });
   await asStaff("POST", `/event/${event.id}/promo`, { code: "GUESTLIST", percent_bps: 10_000 });
@@ -222,7 +230,10 @@ scenario("when the last seats go, the waiting list takes the place of the offers
 });
 
 scenario("a parent chooses a child's ticket, after the organiser has corrected the price", async (device) => {
-  const ticket_types = [{ name: "Child", percent_bps: 5000, accompanied: true }, { name: "Guest", amount: 0 }];
+  const ticket_types = [
+    { name: "Child", percent_bps: 5000, accompanied: true },
+    { name: "Guest", amount: 0 },
+  ];
   const event = await createEvent({ prices: { Front: 850_000, Back: 5500 }, ticket_types, tax_bps: 1900 });
   const page = await device(PHONE);
   await useStripe(page);
@@ -239,7 +250,12 @@ scenario("a parent chooses a child's ticket, after the organiser has corrected t
   const choose = (at, type) => page.selectOption(`#type-${at}`, type);
   for (const at of [0, 1]) await choose(at, "Guest");
   await sees(page, "Get free tickets");
-  for (const [at, type] of [[0, ""], [1, "Child"], [0, "Child"]]) await choose(at, type);
+  for (const [at, type] of [
+    [0, ""],
+    [1, "Child"],
+    [0, "Child"],
+  ])
+    await choose(at, type);
   await sees(page, "“Child” is only sold together with a regular ticket.");
   await sees(page, "Includes €20.36 tax (19%)");
   await assertAccessible(page);

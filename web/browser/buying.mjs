@@ -23,8 +23,7 @@ export async function useStripe(page) {
 }
 
 /** The shortest hold takes two minutes. This makes the page's next look at a hold that has ended say that it has expired. */
-export const reportExpired = (page) =>
-  page.route(/\/hold\/\w+$/, (route) => amend(route, { state: "expired" }), { times: 1 });
+export const reportExpired = (page) => page.route(/\/hold\/\w+$/, (route) => amend(route, { state: "expired" }), { times: 1 });
 
 const cardField = (page, name) => page.frameLocator(".card-form iframe").locator(`[name=${name}]`);
 

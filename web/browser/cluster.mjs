@@ -21,7 +21,11 @@ export async function eventually(what, ask) {
 
 /** Sends a request until it has succeeded, and returns the body. A refusal fails the test. */
 export function call(method, path, { body = undefined, token = undefined } = {}) {
-  const headers = { "Content-Type": "application/json", "Idempotency-Key": randomUUID(), ...(token && { Authorization: `Bearer ${token}` }) };
+  const headers = {
+    "Content-Type": "application/json",
+    "Idempotency-Key": randomUUID(),
+    ...(token && { Authorization: `Bearer ${token}` }),
+  };
   return eventually(`${method} ${path}`, async () => {
     const response = await fetch(BASE_URL + path, { method, headers, body: body && JSON.stringify(body) });
     const text = await response.text();
@@ -45,7 +49,11 @@ export function hall(rows = 6, seats = 12) {
   const row = (_, y) => ({
     row_number: String(y + 1),
     position: { x: 0, y: y * 30 },
-    seats: Array.from({ length: seats }, (_, x) => ({ seat_number: String(x + 1), position: { x: x * 25, y: 0 }, category: y < rows / 2 ? "Front" : "Back" })),
+    seats: Array.from({ length: seats }, (_, x) => ({
+      seat_number: String(x + 1),
+      position: { x: x * 25, y: 0 },
+      category: y < rows / 2 ? "Front" : "Back",
+    })),
   });
   const zones = [{ name: "Stalls", position: { x: 0, y: 0 }, rows: Array.from({ length: rows }, row), areas: [] }];
   return { name: "Hall", categories: [{ name: "Front" }, { name: "Back" }], zones, size: { width: 1000, height: 1000 } };
@@ -59,7 +67,14 @@ export async function createEvent({ plan = hall(), city = "Berlin", ...fields } 
   const venue = await asStaff("POST", "/venue", { name: "Arena North", city, country: "DE", time_zone: "Europe/Berlin" });
   await asStaff("POST", `/venue/${venue.id}/plan`, plan);
   const starts_at = new Date(Date.now() + 30 * 86_400_000).toISOString();
-  const usual = { name: "Midnight Radio", category: "concert", currency: "EUR", prices: { Front: 8500, Back: 5500 }, lapses_max: 0, starts_at };
+  const usual = {
+    name: "Midnight Radio",
+    category: "concert",
+    currency: "EUR",
+    prices: { Front: 8500, Back: 5500 },
+    lapses_max: 0,
+    starts_at,
+  };
   const event = await asStaff("POST", "/event", { ...usual, venue: venue.id, ...fields });
   await eventually("the event in the list", async () => (await call("GET", `/event?venue=${venue.id}`)).data[0]?.sale);
   return event;
@@ -71,7 +86,9 @@ export const newEmail = (name = "ada") => `${name}-${randomUUID().slice(0, 8)}@e
 export async function createPerson({ isGuest = false, name = "Ada Lovelace" } = {}) {
   const person = { email: newEmail(), name };
   if (!isGuest) await call("POST", "/user", { body: { ...person, password: PASSWORD } });
-  const session = await call("POST", isGuest ? "/user/guest" : "/session", { body: isGuest ? person : { email: person.email, password: PASSWORD } });
+  const session = await call("POST", isGuest ? "/user/guest" : "/session", {
+    body: isGuest ? person : { email: person.email, password: PASSWORD },
+  });
   return { email: person.email, token: session.access_token };
 }
 

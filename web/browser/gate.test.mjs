@@ -44,8 +44,17 @@ scenario("a gate scans with its camera, goes offline, reloads, admits by name, u
   const [north, south] = [await device({ ...PHONE, serviceWorkers: "allow" }), await device({ colorScheme: "dark" })];
   await north.goto("/gate");
   await sees(north, "Ask the organiser for your gate’s QR code");
-  await north.evaluate(() => navigator.serviceWorker.register("/sw.js").then(() => navigator.serviceWorker.ready).then(() => {}));
-  assert.deepEqual((await storedFiles(north)).filter((url) => /gate|qr-reader|console|uplot/i.test(url)), [], "a fan's files");
+  await north.evaluate(() =>
+    navigator.serviceWorker
+      .register("/sw.js")
+      .then(() => navigator.serviceWorker.ready)
+      .then(() => {}),
+  );
+  assert.deepEqual(
+    (await storedFiles(north)).filter((url) => /gate|qr-reader|console|uplot/i.test(url)),
+    [],
+    "a fan's files",
+  );
   await north.goto(await gateLink(event, "North"));
   await sees(north, "ready to work offline");
   assert.equal(new URL(north.url()).hash, "", "the token does not stay in the address");
@@ -96,8 +105,20 @@ scenario("a gate scans with its camera, goes offline, reloads, admits by name, u
     await page.getByText("to upload").waitFor({ state: "detached" });
   }
   const { admitted, gates, conflicts } = await report();
-  assert.deepEqual([admitted, gates.map((gate) => [gate.gate, gate.in, gate.undone])], [3, [["North", 4, 1], ["South", 0, 0]]]);
-  assert.deepEqual(conflicts.data.map(({ ticket, reason, gate }) => [ticket, reason, gate]), [[tickets[1], "already_used", "South"]]);
+  assert.deepEqual(
+    [admitted, gates.map((gate) => [gate.gate, gate.in, gate.undone])],
+    [
+      3,
+      [
+        ["North", 4, 1],
+        ["South", 0, 0],
+      ],
+    ],
+  );
+  assert.deepEqual(
+    conflicts.data.map(({ ticket, reason, gate }) => [ticket, reason, gate]),
+    [[tickets[1], "already_used", "South"]],
+  );
 });
 
 scenario("a scan whose answer is lost counts once and can be undone, and a closed gate stops", async (device) => {

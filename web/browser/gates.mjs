@@ -10,13 +10,19 @@ export const gateLink = async (event, name) => (await asStaff("POST", `/event/${
 
 /** Types a code as a hand scanner does. In one call, so that a slow machine makes no pauses in it. */
 export const typeCode = (page, code) =>
-  page.evaluate((keys) => {
-    for (const key of keys) document.activeElement.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true }));
-  }, [...code, "Enter"]);
+  page.evaluate(
+    (keys) => {
+      for (const key of keys) document.activeElement.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true, cancelable: true }));
+    },
+    [...code, "Enter"],
+  );
 
 /** The arguments with which Chromium's camera shows a file. */
-export const cameraArgs = (file) =>
-  ["--use-fake-device-for-media-stream", "--use-fake-ui-for-media-stream", `--use-file-for-fake-video-capture=${file}`];
+export const cameraArgs = (file) => [
+  "--use-fake-device-for-media-stream",
+  "--use-fake-ui-for-media-stream",
+  `--use-file-for-fake-video-capture=${file}`,
+];
 
 /** Writes a video of a tilted code, in the format YUV4MPEG2. */
 export function filmCode(file, code) {

@@ -27,7 +27,10 @@ export function scenario(name, body) {
     const device = async (options) => {
       const page = await openPage(await (browser ??= launch()), options);
       page.on("pageerror", (error) => complaints.push(error.stack));
-      page.on("console", (line) => line.type() === "error" && !line.text().startsWith("Failed to load resource") && complaints.push(line.text()));
+      page.on(
+        "console",
+        (line) => line.type() === "error" && !line.text().startsWith("Failed to load resource") && complaints.push(line.text()),
+      );
       pages.push(page);
       return page;
     };
@@ -57,7 +60,10 @@ async function describe(page, name) {
 export async function assertAccessible(page) {
   if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(AXE);
   const { violations } = await page.evaluate(() => window.axe.run({ resultTypes: ["violations"], preload: false }));
-  assert.deepEqual(violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html} ${node.failureSummary}`)), []);
+  assert.deepEqual(
+    violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id}: ${node.html} ${node.failureSummary}`)),
+    [],
+  );
   const width = await page.evaluate(() => document.documentElement.scrollWidth);
   assert.ok(width <= page.viewportSize().width, `${page.url()} scrolls sideways`);
 }
@@ -66,7 +72,8 @@ export async function assertAccessible(page) {
 export const heading = (page, name) => page.locator("h1, h2", { hasText: name }).first().waitFor();
 
 /** Clicks the button or link with exactly this text. */
-export const press = (page, name) => page.locator("main, dialog").getByText(name, { exact: true }).and(page.locator("a, button")).last().click();
+export const press = (page, name) =>
+  page.locator("main, dialog").getByText(name, { exact: true }).and(page.locator("a, button")).last().click();
 
 /** What a scanner reads from the screen. */
 export async function scan(page) {

@@ -24,7 +24,10 @@ scenario("a ticket opens without a quorum", async (device) => {
     await press(page, "Show ticket");
     assert.equal(await scan(page), code);
     await eventually("an attempt to restore the session", () => refreshes.length > 0);
-    assert.ok(refreshes.every((response) => !response.ok()), "the cluster has no quorum");
+    assert.ok(
+      refreshes.every((response) => !response.ok()),
+      "the cluster has no quorum",
+    );
     await press(page, "Close");
     await heading(page, "Midnight Radio");
     await page.getByRole("link", { name: "Account" }).waitFor();

@@ -15,7 +15,10 @@ async function postpone(staff, event) {
   await staff.locator("#postpone").getByText("Choose a time after").waitFor();
   await staff.fill("#postpone input[name=closes_at]", `${day}T12:34`);
   await staff.click("#postpone button");
-  await staff.getByText(/Everyone who joins before .*12:34/).first().waitFor();
+  await staff
+    .getByText(/Everyone who joins before .*12:34/)
+    .first()
+    .waitFor();
   assert.match((await call("GET", `/event/${event.id}/queue?consistency=linearizable`)).closes_at, new RegExp(`^${day}T1[01]:34`));
 }
 
@@ -38,7 +41,10 @@ async function voidPlace(staff, event, email) {
   await staff.locator("#inside").getByText("The place of 1 person is void.").waitFor();
   await staff.locator(".key-figures div", { hasText: "Places voided" }).getByText("1", { exact: true }).waitFor();
   const { data: entries } = await call("GET", `/event/${event.id}/queue/entry?consistency=linearizable`);
-  assert.deepEqual(entries.map((entry) => entry.void), [false, true]);
+  assert.deepEqual(
+    entries.map((entry) => entry.void),
+    [false, true],
+  );
 }
 
 scenario("an organiser creates a queue, and a fan waits, enters and loses the place", async (device) => {

@@ -14,7 +14,12 @@ import { gateStates } from "./gates.mjs";
 
 const DARK = { colorScheme: "dark", locale: "de-DE" };
 const SHARP = { deviceScaleFactor: 1.5 };
-const VARIANTS = { desktop: DESKTOP, "desktop-dark": { ...DESKTOP, ...DARK }, phone: { ...PHONE, ...SHARP }, "phone-dark": { ...PHONE, ...SHARP, ...DARK } };
+const VARIANTS = {
+  desktop: DESKTOP,
+  "desktop-dark": { ...DESKTOP, ...DARK },
+  phone: { ...PHONE, ...SHARP },
+  "phone-dark": { ...PHONE, ...SHARP, ...DARK },
+};
 
 const [target = "../target/sheet", ...chosen] = process.argv.slice(2);
 const folder = resolve(target);
@@ -30,7 +35,9 @@ const kinds = {
   "event-sold-out": events.find(({ sale }) => sale?.state === "on_sale" && sale.available === 0),
   "event-queue": events.find(({ sale }) => sale?.queue),
 };
-const seated = events.find((event) => isOpen(event) && !event.moving_prices && event.sale.seats > 300 && event.sale.seats < 5000 && event.sale.from_price.amount > 0);
+const seated = events.find(
+  (event) => isOpen(event) && !event.moving_prices && event.sale.seats > 300 && event.sale.seats < 5000 && event.sale.from_price.amount > 0,
+);
 const stadium = events.find((event) => isOpen(event) && event.sale.seats > 50_000);
 
 /** An account with two tickets. */
@@ -51,7 +58,13 @@ async function walk(page, variant, fan) {
     await page.waitForLoadState("networkidle");
     await shoot(name);
   };
-  const scroll = async (name, selector) => (await page.locator(selector).first().evaluate((node) => node.scrollIntoView()), shoot(name));
+  const scroll = async (name, selector) => (
+    await page
+      .locator(selector)
+      .first()
+      .evaluate((node) => node.scrollIntoView()),
+    shoot(name)
+  );
 
   await visit("home", "/", ".card");
   await scroll("home-rows", ".row");
@@ -97,7 +110,12 @@ async function weigh(browser, name, url, fan) {
   if (fan) await logIn(page, fan);
   await (await page.context().newCDPSession(page)).send("Network.clearBrowserCache");
   await page.goto(url, { waitUntil: "networkidle" });
-  const entries = await page.evaluate(() => performance.getEntries().filter((entry) => "encodedBodySize" in entry).map((entry) => entry.toJSON()));
+  const entries = await page.evaluate(() =>
+    performance
+      .getEntries()
+      .filter((entry) => "encodedBodySize" in entry)
+      .map((entry) => entry.toJSON()),
+  );
   await page.context().close();
   const counted = entries.filter(({ name: path }) => !/\.(woff2|svg)$|\/media\/|\/layout\//.test(path));
   return { page: name, requests: counted.length, kB: Math.round(counted.reduce((sum, entry) => sum + entry.encodedBodySize, 0) / 1000) };
@@ -107,8 +125,14 @@ async function compose(browser) {
   const files = (await readdir(folder)).filter((file) => /^\d+\./.test(file)).sort();
   const names = [...new Set(files.map((file) => file.split(".")[1]))];
   const images = (name) => Object.keys(VARIANTS).flatMap((variant) => files.filter((file) => file.endsWith(`.${name}.${variant}.png`)));
-  const figures = names.map((name) => `<div><p>${name}</p>${images(name).map((file) => `<img src="${file}">`).join("")}</div>`);
-  const style = "body{display:grid;grid-template-columns:1fr 1fr;gap:8px 32px;margin:24px;background:#cfcbc2;font:bold 18px sans-serif}img{height:330px;margin-right:8px}";
+  const figures = names.map(
+    (name) =>
+      `<div><p>${name}</p>${images(name)
+        .map((file) => `<img src="${file}">`)
+        .join("")}</div>`,
+  );
+  const style =
+    "body{display:grid;grid-template-columns:1fr 1fr;gap:8px 32px;margin:24px;background:#cfcbc2;font:bold 18px sans-serif}img{height:330px;margin-right:8px}";
   await writeFile(`${folder}/sheet.html`, `<!doctype html><style>${style}</style>${figures.join("")}`);
   const page = await openPage(browser, { viewport: { width: 3060, height: 800 } });
   await page.goto(pathToFileURL(`${folder}/sheet.html`).href);
@@ -127,7 +151,12 @@ try {
   await compose(browser);
   const hold = await call("POST", `/event/${seated.id}/hold`, { ...fan, body: { best: { quantity: 2 } } });
   const forAll = { home: "/", search: "/search?q=ma", event: `/e/${kinds.event.id}`, seats: `/e/${seated.id}/seats`, login: "/login" };
-  const forFan = { checkout: `/checkout/${seated.id}/${hold.id}`, tickets: "/tickets", ticket: `/tickets/${fan.order.tickets[0]}`, account: "/account" };
+  const forFan = {
+    checkout: `/checkout/${seated.id}/${hold.id}`,
+    tickets: "/tickets",
+    ticket: `/tickets/${fan.order.tickets[0]}`,
+    account: "/account",
+  };
   const weights = [];
   for (const [name, url] of Object.entries({ ...forAll, ...forFan })) weights.push(await weigh(browser, name, url, name in forFan && fan));
   console.table(weights);

@@ -8,12 +8,13 @@ for (const [name, value] of settings) document.body.style.setProperty(`--${name}
 
 function submit() {
   const sum = [...digits("number")].reverse().reduce((sum, digit, at) => sum + (at % 2 ? (+digit * 2) % 9 || +digit : +digit), 0);
-  const [, code, message] = [
-    [digits("number").length < 16, "incomplete_number", "Your card number is incomplete."],
-    [sum % 10 !== 0, "invalid_number", "Your card number is invalid."],
-    [digits("expiry").length < 4, "incomplete_expiry", "Your card's expiry date is incomplete."],
-    [digits("cvc").length < 3, "incomplete_cvc", "Your card's security code is incomplete."],
-  ].find(([fails]) => fails) ?? [];
+  const [, code, message] =
+    [
+      [digits("number").length < 16, "incomplete_number", "Your card number is incomplete."],
+      [sum % 10 !== 0, "invalid_number", "Your card number is invalid."],
+      [digits("expiry").length < 4, "incomplete_expiry", "Your card's expiry date is incomplete."],
+      [digits("cvc").length < 3, "incomplete_cvc", "Your card's security code is incomplete."],
+    ].find(([fails]) => fails) ?? [];
   form.querySelector("p").textContent = String(message ?? "");
   return code ? { error: { type: "validation_error", code, message } } : { selectedPaymentMethod: "card" };
 }

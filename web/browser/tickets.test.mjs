@@ -86,7 +86,8 @@ scenario("a fan replaces a code, transfers one ticket and returns another", asyn
   await phone.goto(await mailedLink(friend, "tickets"));
   await press(phone, "Log in");
   await press(phone, "Create an account");
-  for (const [name, value] of Object.entries({ name: "Ben", email: friend, password: PASSWORD })) await phone.fill(`input[name=${name}]`, value);
+  for (const [name, value] of Object.entries({ name: "Ben", email: friend, password: PASSWORD }))
+    await phone.fill(`input[name=${name}]`, value);
   await assertAccessible(phone);
   await press(phone, "Create an account");
   await press(phone, "Accept ticket");

@@ -20,7 +20,10 @@ async function show() {
   const { pathname, search, hash } = location;
   const { name, params } = match(pathname) ?? { name: "home", params: {} };
   const folder = name === "console" || name === "gate" ? name : "shop";
-  const [view] = await Promise.all([withAssets(import(`./${folder}/${name}.js`)).catch(() => ({ default: Unavailable })), loadAsset("site.ftl")]);
+  const [view] = await Promise.all([
+    withAssets(import(`./${folder}/${name}.js`)).catch(() => ({ default: Unavailable })),
+    loadAsset("site.ftl"),
+  ]);
   if (mine !== turn) return;
 
   const draw = () => {

@@ -21,7 +21,13 @@ const PATIENCE = 1500;
 worker.addEventListener("install", (event) => event.waitUntil(install()));
 worker.addEventListener("activate", (event) => event.waitUntil(activate()));
 worker.addEventListener("message", (event) => {
-  if (event.data === "gate") event.waitUntil(storeGate().then(() => event.source?.postMessage("gate"), () => {}));
+  if (event.data === "gate")
+    event.waitUntil(
+      storeGate().then(
+        () => event.source?.postMessage("gate"),
+        () => {},
+      ),
+    );
 });
 worker.addEventListener("fetch", (event) => {
   const { request } = event;
@@ -30,19 +36,26 @@ worker.addEventListener("fetch", (event) => {
   const isPage = request.mode === "navigate";
   if (isPage && pathname === GATE) event.respondWith(page(request, GATE, true));
   else if (isPage && PAGES.test(pathname)) event.respondWith(page(request, SHELL, pathname.startsWith(SHELL)));
-  else if (pathname.startsWith("/static/")) event.respondWith(caches.match(pathname, { ignoreVary: true }).then((stored) => stored ?? fetch(request)));
+  else if (pathname.startsWith("/static/"))
+    event.respondWith(caches.match(pathname, { ignoreVary: true }).then((stored) => stored ?? fetch(request)));
 });
 
 /** Stores all files or fails. After a failure, the previous worker stays, and the browser tries again at the next visit. */
 async function install() {
-  await storePage(SHELL, files.filter((path) => !NEVER_STORED.test(path) && !GATE_FILES.test(path)));
+  await storePage(
+    SHELL,
+    files.filter((path) => !NEVER_STORED.test(path) && !GATE_FILES.test(path)),
+  );
   if (await caches.match(GATE, { ignoreVary: true })) await storeGate();
   await worker.skipWaiting();
 }
 
 async function storeGate() {
   if (await caches.match(GATE, { cacheName: CACHE, ignoreVary: true })) return;
-  await storePage(GATE, files.filter((path) => !NEVER_STORED.test(path) && GATE_FILES.test(path)));
+  await storePage(
+    GATE,
+    files.filter((path) => !NEVER_STORED.test(path) && GATE_FILES.test(path)),
+  );
 }
 
 /** Stores a page after all its files. @param {string} url @param {string[]} paths */
@@ -69,7 +82,10 @@ async function activate() {
 async function page(request, shell, isUrgent) {
   const stored = await caches.match(shell, { cacheName: CACHE, ignoreVary: true });
   if (!stored) return fetch(request);
-  const fresh = fetch(request).then((response) => (response.status >= 500 || response.status === 429 ? stored : response), () => stored);
+  const fresh = fetch(request).then(
+    (response) => (response.status >= 500 || response.status === 429 ? stored : response),
+    () => stored,
+  );
   /** @type {Promise<Response>} */
   const late = new Promise((give) => isUrgent && setTimeout(give, PATIENCE, stored));
   return Promise.race([fresh, late]);

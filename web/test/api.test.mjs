@@ -22,7 +22,12 @@ function scripted(...answers) {
 }
 
 test("a request of unknown outcome is retried with the same key and body", async () => {
-  const { api, calls } = scripted(new TypeError("lost"), [504, { code: "outcome_unknown" }], [503, { code: "no_quorum" }], [201, { id: "hld_1" }]);
+  const { api, calls } = scripted(
+    new TypeError("lost"),
+    [504, { code: "outcome_unknown" }],
+    [503, { code: "no_quorum" }],
+    [201, { id: "hld_1" }],
+  );
   const answer = await api.post("/event/e/hold", { seats: [1] });
   assert.deepEqual([answer.id, answer.$status], ["hld_1", 201]);
   assert.equal(new Set(calls.map((call) => call.headers["Idempotency-Key"])).size, 1);
@@ -38,19 +43,51 @@ test("a definite refusal is not retried", async () => {
 
 test("after the last attempt, the error says whether the request may have taken effect", async () => {
   const lost = [...Array(4)].map(() => new TypeError("lost"));
-  assert.equal((await scripted(...lost).api.post("/x", {}).catch((caught) => caught)).unknown, true);
+  assert.equal(
+    (
+      await scripted(...lost)
+        .api.post("/x", {})
+        .catch((caught) => caught)
+    ).unknown,
+    true,
+  );
   const busy = [...Array(4)].map(() => [503, { code: "overloaded" }]);
-  assert.equal((await scripted(...busy).api.post("/x", {}).catch((caught) => caught)).unknown, false);
-  assert.equal((await scripted([500, "<html>"]).api.post("/x", {}).catch((caught) => caught)).unknown, true);
-  assert.equal((await scripted(...lost).api.get("/x").catch((caught) => caught)).unknown, false);
+  assert.equal(
+    (
+      await scripted(...busy)
+        .api.post("/x", {})
+        .catch((caught) => caught)
+    ).unknown,
+    false,
+  );
+  assert.equal(
+    (
+      await scripted([500, "<html>"])
+        .api.post("/x", {})
+        .catch((caught) => caught)
+    ).unknown,
+    true,
+  );
+  assert.equal(
+    (
+      await scripted(...lost)
+        .api.get("/x")
+        .catch((caught) => caught)
+    ).unknown,
+    false,
+  );
 });
 
 test("a busy server does not hide that an earlier attempt may take effect", async () => {
   const down = [...Array(3)].map(() => [503, { code: "no_quorum" }]);
-  const error = await scripted([504, { code: "outcome_unknown" }], ...down).api.post("/x", {}).catch((caught) => caught);
+  const error = await scripted([504, { code: "outcome_unknown" }], ...down)
+    .api.post("/x", {})
+    .catch((caught) => caught);
   assert.equal(error.unknown, true);
   assert.match(error.message, /could not confirm/);
-  const refused = await scripted([504, {}], [402, { code: "payment_declined" }]).api.post("/x", {}).catch((caught) => caught);
+  const refused = await scripted([504, {}], [402, { code: "payment_declined" }])
+    .api.post("/x", {})
+    .catch((caught) => caught);
   assert.equal(refused.unknown, false);
 });
 
@@ -81,7 +118,11 @@ test("an expired token is renewed once", async () => {
 
 test("problems become readable messages", () => {
   assert.match(explain(402, { code: "payment_declined" }), /still held/);
-  const errors = [{ pointer: "/terms/sales_end", detail: "must be in the future" }, { pointer: "/seats/0", detail: "is sold." }, { detail: "too short" }];
+  const errors = [
+    { pointer: "/terms/sales_end", detail: "must be in the future" },
+    { pointer: "/seats/0", detail: "is sold." },
+    { detail: "too short" },
+  ];
   assert.equal(explain(422, { code: "validation_failed", errors }), "Sales end: must be in the future. Seats: is sold. too short.");
   assert.match(explain(422, { code: "validation_failed", errors: [{ pointer: "/password", code: "too_common" }] }), /too easy to guess/);
   assert.match(explain(409, { code: "limit_reached", limit: 6, have: 6 }), /6 tickets/);
@@ -90,7 +131,10 @@ test("problems become readable messages", () => {
 });
 
 test("the delay follows the server's Retry-After, or grows up to a bound", () => {
-  assert.equal(backoff(0, "2", () => 0), 2000);
+  assert.equal(
+    backoff(0, "2", () => 0),
+    2000,
+  );
   assert.ok(backoff(20, null, () => 1) <= 3000);
   assert.notEqual(newKey(), newKey());
   assert.match(newKey(), /^[0-9a-f]{32}$/);

@@ -65,7 +65,10 @@ test("a buyer joins the waiting list with the place in the queue, if it is their
   await checkout.joinWaitlist({ quantity: 2 });
   assert.deepEqual([checkout.waiting, checkout.notice], [entry, null]);
   await checkout.joinWaitlist({ quantity: 2 });
-  assert.deepEqual(calls.map(({ path, pass }) => [path, pass]), [undefined, "ada", "ada", ""].map((pass) => ["/event/evt_1/waitlist", pass]));
+  assert.deepEqual(
+    calls.map(({ path, pass }) => [path, pass]),
+    [undefined, "ada", "ada", ""].map((pass) => ["/event/evt_1/waitlist", pass]),
+  );
   assert.deepEqual([calls[0].body, new Set(calls.map(({ key }) => key)).size], [{ quantity: 2, max_price: 500 }, 4]);
 });
 
@@ -81,7 +84,10 @@ test("a declined card keeps the hold and can prolong it; the last one ends it", 
   const declined = (hold) => problem(402, "payment_declined", { hold });
   const { checkout, calls, kept } = await holding(declined({ ...held(), expires_at: "2030-01-01T00:08:00Z" }), declined(held("released")));
   await checkout.pay("pm_test_declined");
-  assert.deepEqual([checkout.phase, checkout.hold.expires_at, checkout.notice.error.code], ["held", "2030-01-01T00:08:00Z", "payment_declined"]);
+  assert.deepEqual(
+    [checkout.phase, checkout.hold.expires_at, checkout.notice.error.code],
+    ["held", "2030-01-01T00:08:00Z", "payment_declined"],
+  );
   await checkout.pay("pm_test_declined");
   assert.deepEqual([checkout.phase, checkout.notice.id, checkout.ended.id, kept.size], ["choosing", "pay-declined-last", "hld_1", 0]);
   assert.notEqual(calls[0].key, calls[1].key);
@@ -118,7 +124,13 @@ test("an expired hold can be held again, and a higher price needs another call",
   assert.deepEqual([checkout.phase, checkout.notice.id, kept.size], ["choosing", "hold-over", 0]);
   await checkout.holdAgain();
   await checkout.holdAgain();
-  assert.deepEqual(calls.slice(1).map(({ body }) => [body.seats, body.expect_total.amount]), [[[2, 3], 200], [[2, 3], 240]]);
+  assert.deepEqual(
+    calls.slice(1).map(({ body }) => [body.seats, body.expect_total.amount]),
+    [
+      [[2, 3], 200],
+      [[2, 3], 240],
+    ],
+  );
   assert.deepEqual([checkout.phase, checkout.hold.id, checkout.ended], ["held", "hld_2", null]);
 });
 
@@ -129,7 +141,10 @@ test("the page of an old hold leaves a newer one in the store", async () => {
 });
 
 test("the bank's page is available until the payment is decided, if it is a web address", async () => {
-  for (const [url, shown] of [["https://bank.example/1", true], ["javascript:alert(1)", false]]) {
+  for (const [url, shown] of [
+    ["https://bank.example/1", true],
+    ["javascript:alert(1)", false],
+  ]) {
     const paying = { ...held("paying"), next_action: { url } };
     const { checkout } = await holding({ ...paying, $status: 202 }, paying, { ...held(), decline_code: "authentication_failed" });
     const seen = [];
@@ -145,6 +160,9 @@ test("nothing is paid while the total of a choice of types is unknown", async ()
   await checkout.setTypes([null, "Child"]);
   await checkout.pay("pm_test_ok");
   await checkout.setTypes(["Child", "Child"]);
-  assert.deepEqual(calls.map(({ body }) => body.ticket_types[0]), [null, null, "Child"]);
+  assert.deepEqual(
+    calls.map(({ body }) => body.ticket_types[0]),
+    [null, null, "Child"],
+  );
   assert.deepEqual([calls[0].key, checkout.wanted, checkout.hold.total], [calls[1].key, null, euros(1)]);
 });

@@ -8,7 +8,10 @@ import { fault, positionOf } from "../src/wait/draw.js";
 import { hmac, isSolved, sha256 } from "../src/wait/sha256.js";
 
 const hex = (bytes) => Buffer.from(bytes).toString("hex");
-const hash = (...parts) => createHash("sha256").update(Buffer.concat(parts.map((part) => Buffer.from(part)))).digest();
+const hash = (...parts) =>
+  createHash("sha256")
+    .update(Buffer.concat(parts.map((part) => Buffer.from(part))))
+    .digest();
 
 test("hashes are those of the standard", () => {
   for (const length of [0, 1, 55, 56, 63, 64, 119, 120, 1000]) {
@@ -16,7 +19,12 @@ test("hashes are those of the standard", () => {
     assert.equal(hex(sha256(message)), hex(hash(message)), `${length} bytes`);
   }
   const key = Array(32).fill(9);
-  assert.equal(hex(hmac(key, [1, 2])), createHmac("sha256", Buffer.from(key)).update(Buffer.from([1, 2])).digest("hex"));
+  assert.equal(
+    hex(hmac(key, [1, 2])),
+    createHmac("sha256", Buffer.from(key))
+      .update(Buffer.from([1, 2]))
+      .digest("hex"),
+  );
 });
 
 /** The Merkle tree of RFC 9162, and the path from a leaf to its root. */

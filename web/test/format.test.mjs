@@ -4,7 +4,17 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import {
-  announcement, countdown, holdCountdown, isoDay, longDate, money, refundText, saleNote, saleState, shortDate, timeOf,
+  announcement,
+  countdown,
+  holdCountdown,
+  isoDay,
+  longDate,
+  money,
+  refundText,
+  saleNote,
+  saleState,
+  shortDate,
+  timeOf,
 } from "../src/shared/format.js";
 import "./english.mjs";
 
@@ -53,7 +63,8 @@ test("the countdown is announced once at each mark", () => {
 });
 
 test("the state of a sale is described in a few words", () => {
-  const note = (sale, more) => saleNote({ sale: sale && { state: "on_sale", capacity: 100, held: 0, ...sale }, time_zone: "UTC", ...more }, 0);
+  const note = (sale, more) =>
+    saleNote({ sale: sale && { state: "on_sale", capacity: 100, held: 0, ...sale }, time_zone: "UTC", ...more }, 0);
   assert.deepEqual(note({ available: 5 }), { text: "5 left", isUrgent: true });
   assert.equal(note({ available: 50 }), null);
   assert.equal(note({ available: 0 }).text, "Sold out");

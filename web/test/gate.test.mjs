@@ -20,7 +20,10 @@ const TERMS = {
   ticket_types: [{ name: "Child", gate_note: "Check the age" }],
   admitted: 0,
   keys: [{ kid: "00000007", x: publicKey.export({ format: "jwk" }).x }],
-  revoked: [[id("tkt", 8), null], [id("tkt", 9), 2]],
+  revoked: [
+    [id("tkt", 8), null],
+    [id("tkt", 9), 2],
+  ],
 };
 const listed = (number, fields) => ({ id: id("tkt", number), epoch: 0, state: "issued", name: "", receipt: 1, entries: 0, ...fields });
 
@@ -107,8 +110,14 @@ test("offline, the signature, the revoked codes, the door list and earlier scans
 
 test("the door list refuses old codes and offered tickets, but not newer codes", () => {
   const reason = (fields, epoch) => decide(TERMS, listed(1, fields), undefined, { epoch, direction: "in", at: Date.now() }).reason;
-  assert.deepEqual([0, 1, 2, undefined].map((epoch) => reason({ epoch: 1 }, epoch)), ["transferred", undefined, undefined, undefined]);
-  assert.deepEqual([undefined, 1].map((epoch) => reason({ state: "offered" }, epoch)), ["transferred", undefined]);
+  assert.deepEqual(
+    [0, 1, 2, undefined].map((epoch) => reason({ epoch: 1 }, epoch)),
+    ["transferred", undefined, undefined, undefined],
+  );
+  assert.deepEqual(
+    [undefined, 1].map((epoch) => reason({ state: "offered" }, epoch)),
+    ["transferred", undefined],
+  );
   assert.equal(reason({ state: "void" }), "void");
 });
 
@@ -156,7 +165,10 @@ test("a scan without an answer is uploaded with its nonce, and then undone with 
   await (await open()).sync();
   node.answer = working();
   await (await open()).sync();
-  assert.deepEqual(writes.map(({ path }) => path), ["offline", "undo", "undo"]);
+  assert.deepEqual(
+    writes.map(({ path }) => path),
+    ["offline", "undo", "undo"],
+  );
   assert.deepEqual([writes[0].scans[0].nonce, writes[1].key, (await open()).log.unsent()], [nonce, writes[2].key, []]);
 });
 
@@ -176,7 +188,10 @@ test("an entry that a slow node records after the phone has refused it is undone
   assert.equal(await verdict(scanner, { ticket: id("tkt", 3) }), "unknown_ticket");
   await new Promise((done) => ((scanner.changed = done), respond([200, { entries: 1 }])));
   await scanner.sync();
-  assert.deepEqual(writes.map(({ path }) => path), ["scan", "undo"]);
+  assert.deepEqual(
+    writes.map(({ path }) => path),
+    ["scan", "undo"],
+  );
 });
 
 test("scans outlast an expired link, the door list and another gate's link", async () => {
@@ -202,7 +217,11 @@ test("the door list is deleted when the doors close, also offline", async () => 
 });
 
 test("the search ignores case and accents, and takes numbers as a whole", () => {
-  const people = [["Jörg Müller", "12", "7", 41], ["Søren Groß", "7", "12", 410], ["Rowan O’Neil", "1", "2", 5]];
+  const people = [
+    ["Jörg Müller", "12", "7", 41],
+    ["Søren Groß", "7", "12", 410],
+    ["Rowan O’Neil", "1", "2", 5],
+  ];
   const tickets = people.map(([name, row, seat, receipt]) => ({ name, section: "Stalls", row, seat, receipt }));
   const found = (query) => search(tickets, query, "row seat").map(({ receipt }) => receipt);
   const cases = { "MULL jo": [41], "soren gross": [410], oneil: [5], row: [5], 41: [41], "Row 7, seat 12": [410, 41], " ": [] };

@@ -82,5 +82,8 @@ test("a draining node sets the reconnect delay, and some close codes are final",
 });
 
 test("delays double with jitter and are bounded", () => {
-  assert.deepEqual([reconnectDelay(0, () => 0), reconnectDelay(0, () => 1), reconnectDelay(3, () => 0), reconnectDelay(30, () => 1)], [250, 500, 2000, 10_000]);
+  assert.deepEqual(
+    [reconnectDelay(0, () => 0), reconnectDelay(0, () => 1), reconnectDelay(3, () => 0), reconnectDelay(30, () => 1)],
+    [250, 500, 2000, 10_000],
+  );
 });

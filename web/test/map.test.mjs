@@ -9,10 +9,16 @@ import { INKS, levelColors } from "../src/shared/map/paint.js";
 import { SEAT_CLICK, SEAT_TOUCH, View } from "../src/shared/map/view.js";
 import { modelOf } from "./plans.mjs";
 
-const row = (name, y, count, level = 0, from = 0) => ({ name, seats: Array.from({ length: count }, (_, seat) => [String(seat + 1), level, from + seat * 20, y]) });
+const row = (name, y, count, level = 0, from = 0) => ({
+  name,
+  seats: Array.from({ length: count }, (_, seat) => [String(seat + 1), level, from + seat * 20, y]),
+});
 
 const layout = () => ({
-  levels: [{ name: "I", color: "#aa0000" }, { name: "II", color: "#0000aa" }],
+  levels: [
+    { name: "I", color: "#aa0000" },
+    { name: "II", color: "#0000aa" },
+  ],
   sections: [
     { name: "A", rows: [row("1", 100, 10), row("2", 120, 10)] },
     { name: "B", rows: [row("1", 200, 5, 1, 400)] },
@@ -76,7 +82,11 @@ test("a label covers no seat, and is nearest to its own section", () => {
 test("colours follow the order of prices, not of levels", () => {
   const { ramp } = INKS.light;
   assert.deepEqual(levelColors([90, 20, 90, 40], ramp), [ramp[5], ramp[0], ramp[5], ramp[3]]);
-  assert.ok(levelColors([1, 2, 3, 4, 5, 6, 7, 8, 9], ramp).concat(levelColors([0], ramp)).every((color) => ramp.includes(color)));
+  assert.ok(
+    levelColors([1, 2, 3, 4, 5, 6, 7, 8, 9], ramp)
+      .concat(levelColors([0], ramp))
+      .every((color) => ramp.includes(color)),
+  );
 });
 
 test("zooming keeps the point under the pointer", () => {
@@ -97,9 +107,18 @@ test("zooming keeps the point under the pointer", () => {
 test("the next best seat is in the same row first, at the same price", () => {
   const model = modelOf(layout());
   assert.ok([3, 5].includes(model.nextBest(4, () => true)));
-  assert.equal(model.nextBest(4, (seat) => seat >= 9 && seat < 20), 9);
-  assert.equal(model.nextBest(4, (seat) => seat >= 10 && seat < 20), 14);
-  assert.equal(model.nextBest(4, (seat) => seat >= 20), -1);
+  assert.equal(
+    model.nextBest(4, (seat) => seat >= 9 && seat < 20),
+    9,
+  );
+  assert.equal(
+    model.nextBest(4, (seat) => seat >= 10 && seat < 20),
+    14,
+  );
+  assert.equal(
+    model.nextBest(4, (seat) => seat >= 20),
+    -1,
+  );
 });
 
 test("a section in two places has two outlines, and nothing between them", () => {
@@ -109,7 +128,17 @@ test("a section in two places has two outlines, and nothing between them", () =>
   assert.equal(model.sections[1].hulls.length, 2);
   assert.equal(model.sectionAt(700, 200), -1);
   assert.equal(model.sectionAt(model.x[26], 200), 1);
-  assert.deepEqual(clusters([[0, 0], [1, 0], [50, 0]], 5).map((part) => part.length), [2, 1]);
+  assert.deepEqual(
+    clusters(
+      [
+        [0, 0],
+        [1, 0],
+        [50, 0],
+      ],
+      5,
+    ).map((part) => part.length),
+    [2, 1],
+  );
 });
 
 test("an area never covers a seat", () => {
@@ -120,7 +149,14 @@ test("an area never covers a seat", () => {
 });
 
 test("outlines: hull, growth, containment", () => {
-  const square = convexHull([[0, 0], [10, 0], [10, 10], [0, 10], [5, 5], [5, 0]]);
+  const square = convexHull([
+    [0, 0],
+    [10, 0],
+    [10, 10],
+    [0, 10],
+    [5, 5],
+    [5, 0],
+  ]);
   assert.equal(square.length, 4);
   assert.ok(inside(square, 5, 5) && !inside(square, 11, 5));
   const grown = grow([[0, 0]], 2);

@@ -66,7 +66,10 @@ test("in every row of eight seats, an offer exists if seats are adjacent, and br
     for (const quantity of [1, 2, 3]) {
       const [seats] = offered(plan, { quantity });
       assert.equal(seats !== undefined, row.includes(".".repeat(quantity)), row);
-      assert.ok((seats ?? []).every((seat) => row[seat] === "."), row);
+      assert.ok(
+        (seats ?? []).every((seat) => row[seat] === "."),
+        row,
+      );
       assert.deepEqual(orphans(plan.model, plan.states, new Set(seats)), [], row);
     }
   }
@@ -74,6 +77,20 @@ test("in every row of eight seats, an offer exists if seats are adjacent, and br
 
 test("when an offer is taken, the others keep their position", () => {
   const [a, b, c, d] = [0, 10, 20, 30].map((seat) => ({ seats: [seat, seat + 1], level: 0 }));
-  assert.deepEqual(keepPositions([a, b, c], () => [{ seats: [11, 12], level: 0 }, c, d], (offer) => offer !== a), [d, b, c]);
-  assert.deepEqual(keepPositions([a, b], () => [b], (offer) => offer !== a), [b]);
+  assert.deepEqual(
+    keepPositions(
+      [a, b, c],
+      () => [{ seats: [11, 12], level: 0 }, c, d],
+      (offer) => offer !== a,
+    ),
+    [d, b, c],
+  );
+  assert.deepEqual(
+    keepPositions(
+      [a, b],
+      () => [b],
+      (offer) => offer !== a,
+    ),
+    [b],
+  );
 });

@@ -12,7 +12,10 @@ export function modelOf(layout) {
     last = [x, y];
     return seat;
   };
-  const sections = layout.sections.map(({ name, rows }) => ({ name, rows: rows.map((row) => ({ ...row, seats: row.seats.map(relative) })) }));
+  const sections = layout.sections.map(({ name, rows }) => ({
+    name,
+    rows: rows.map((row) => ({ ...row, seats: row.seats.map(relative) })),
+  }));
   return new SeatModel({ ...layout, sections });
 }
 
@@ -34,7 +37,10 @@ export function hall(...rows) {
     focal: [(rows[0].length - 1) * 10, -100],
   });
   const seats = new SeatStates(model.section, 1);
-  seats.replace(Uint8Array.from(rows.join("").replaceAll("_", ""), (sign) => (sign === "x" ? 2 : 0)), 1);
+  seats.replace(
+    Uint8Array.from(rows.join("").replaceAll("_", ""), (sign) => (sign === "x" ? 2 : 0)),
+    1,
+  );
   return { model, seats, states: seats.states };
 }
 
@@ -43,8 +49,13 @@ export const problem = (status, code, extra = {}) =>
 
 export const euros = (amount) => ({ amount, currency: "EUR" });
 
-export const held = (state = "active") =>
-  ({ id: "hld_1", state, seats: [{ index: 2 }, { index: 3 }], total: euros(200), expires_at: "2030-01-01T00:00:00Z" });
+export const held = (state = "active") => ({
+  id: "hld_1",
+  state,
+  seats: [{ index: 2 }, { index: 3 }],
+  total: euros(200),
+  expires_at: "2030-01-01T00:00:00Z",
+});
 
 /** An API with scripted responses, and a store. Errors are thrown. */
 export function scripted(...answers) {
@@ -63,6 +74,10 @@ export function scripted(...answers) {
     now: () => Date.parse("2030-01-01T00:00:01Z"),
   };
   const kept = new Map();
-  const store = { getItem: (key) => kept.get(key) ?? null, setItem: (key, value) => kept.set(key, value), removeItem: (key) => kept.delete(key) };
+  const store = {
+    getItem: (key) => kept.get(key) ?? null,
+    setItem: (key, value) => kept.set(key, value),
+    removeItem: (key) => kept.delete(key),
+  };
   return { api, calls, kept, store };
 }

@@ -16,12 +16,17 @@ const { schemas } = JSON.parse(readFileSync(new URL("../../docs/openapi.json", i
 
 test("every proof of identity can be chosen", () => {
   assert.deepEqual(Object.keys(PROOFS), schemas.QueueBody.properties.identities.items.enum);
-  assert.deepEqual(Object.keys(PROOFS).filter((name) => PROOFS[name]), ["account", "mail"], "the defaults of the API");
+  assert.deepEqual(
+    Object.keys(PROOFS).filter((name) => PROOFS[name]),
+    ["account", "mail"],
+    "the defaults of the API",
+  );
 });
 
 test("the form becomes the terms of a queue", () => {
   const form = new FormData();
-  for (const [name, value] of Object.entries({ closes_at: "2026-12-18T14:50", active_max: "5000", rate_max: "300", beacon: "on" })) form.set(name, value);
+  for (const [name, value] of Object.entries({ closes_at: "2026-12-18T14:50", active_max: "5000", rate_max: "300", beacon: "on" }))
+    form.set(name, value);
   for (const name of ["mail", "partner"]) form.append("identities", name);
   const terms = { closes_at: "2026-12-18T19:50:00.000Z", identities: ["mail", "partner"], active_max: 5000, rate_max: 300 };
   assert.deepEqual(termsOf(form, time_zone), { ...terms, beacon: BEACON });

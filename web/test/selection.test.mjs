@@ -65,13 +65,23 @@ test("the ticket limit counts seats and places", () => {
 test("a taken seat is deselected, the others stay, and seats together are offered instead", () => {
   const { selection, seats } = begin();
   selection.take([2, 3]);
-  seats.apply([[3, 1], [4, 2]], 2);
+  seats.apply(
+    [
+      [3, 1],
+      [4, 2],
+    ],
+    2,
+  );
   selection.sawChanges();
   assert.deepEqual([[...selection.chosen], selection.advice], [[2], { kind: "taken", seats: [3], instead: [1, 2] }]);
 });
 
 test("a refused hold offers the server's alternative, and reduces places to what is left", async () => {
-  const refusal = { conflicts: [{ index: 3, state: "sold" }], alternatives: [{ seats: [{ index: 6 }, { index: 7 }] }], areas: [{ index: 0, available: 1 }] };
+  const refusal = {
+    conflicts: [{ index: 3, state: "sold" }],
+    alternatives: [{ seats: [{ index: 6 }, { index: 7 }] }],
+    areas: [{ index: 0, available: 1 }],
+  };
   const { selection, seats } = begin(problem(409, "seat_unavailable", refusal));
   selection.take([2, 3], new Map([[0, 2]]));
   await selection.holdChosen(euros(200));
@@ -82,7 +92,13 @@ test("after a lost response, the user's own hold does not deselect the seats, an
   const { selection, reload, seats, calls } = begin(problem(0, "network"), held());
   selection.take([2, 3]);
   await selection.holdChosen(euros(200));
-  seats.apply([[2, 1], [3, 1]], 2);
+  seats.apply(
+    [
+      [2, 1],
+      [3, 1],
+    ],
+    2,
+  );
   const again = reload();
   again.sawChanges();
   await again.holdChosen(euros(200));

@@ -13,7 +13,12 @@ const sessionOf = (user) => [200, { access_token: "new", user }];
 
 /** Ada's device after a reload, with scripted responses. */
 function scripted(...answers) {
-  const store = new Store({ "boxoffice.user": JSON.stringify(ADA), "boxoffice.tickets": "{}", "boxoffice.hold.evt_1": "{}", "boxoffice.language": "de" });
+  const store = new Store({
+    "boxoffice.user": JSON.stringify(ADA),
+    "boxoffice.tickets": "{}",
+    "boxoffice.hold.evt_1": "{}",
+    "boxoffice.language": "de",
+  });
   const asked = [];
   const fetch = async (path, { method, headers }) => {
     asked.push(`${method} ${path} ${headers.Authorization ?? "-"}`);
@@ -58,7 +63,8 @@ test("tickets and holds leave the device with their owner", async () => {
   await ended.session.restore();
   const unreachable = scripted([500, {}]);
   await unreachable.session.logOut();
-  for (const { store, session } of [ended, unreachable]) assert.deepEqual([Object.keys(store), session.user], [["boxoffice.language"], null]);
+  for (const { store, session } of [ended, unreachable])
+    assert.deepEqual([Object.keys(store), session.user], [["boxoffice.language"], null]);
   const other = scripted(sessionOf(BEN));
   await other.session.logIn("ben@example.com", "secret");
   assert.deepEqual(Object.keys(other.store).sort(), ["boxoffice.language", "boxoffice.user"]);

@@ -17,10 +17,23 @@ test("too few bytes are an error", () => {
 
 test("free counts follow every change", () => {
   const seats = new SeatStates(Uint16Array.of(0, 0, 0, 1, 1), 2);
-  assert.equal(seats.free.reduce((sum, free) => sum + free), 0);
+  assert.equal(
+    seats.free.reduce((sum, free) => sum + free),
+    0,
+  );
   assert.deepEqual(seats.replace(Uint8Array.of(0, 0, 2, 0, 1), 10), [0, 1, 2, 3, 4]);
   assert.deepEqual([[...seats.free], seats.rev], [[2, 1], 10]);
-  assert.deepEqual(seats.apply([[0, 1], [1, 0], [4, 0]], 12), [0, 4]);
+  assert.deepEqual(
+    seats.apply(
+      [
+        [0, 1],
+        [1, 0],
+        [4, 0],
+      ],
+      12,
+    ),
+    [0, 4],
+  );
   assert.deepEqual([[...seats.free], seats.rev], [[1, 2], 12]);
   assert.deepEqual(seats.replace(Uint8Array.of(1, 0, 2, 0, 2), 13), [4]);
   assert.deepEqual([...seats.free], [1, 1]);
@@ -29,8 +42,20 @@ test("free counts follow every change", () => {
 test("seats that the layout does not have are ignored", () => {
   const seats = new SeatStates(Uint16Array.of(0), 1);
   seats.replace(Uint8Array.of(0), 1);
-  assert.deepEqual(seats.apply([[7, 2], [-1, 2]], 2), []);
-  assert.equal(seats.free.reduce((sum, free) => sum + free), 1);
+  assert.deepEqual(
+    seats.apply(
+      [
+        [7, 2],
+        [-1, 2],
+      ],
+      2,
+    ),
+    [],
+  );
+  assert.equal(
+    seats.free.reduce((sum, free) => sum + free),
+    1,
+  );
 });
 
 test("a snapshot with all later deltas equals the later snapshot", () => {
@@ -61,7 +86,11 @@ test("states can be numbers or names", () => {
 test("free wheelchair spaces and companion seats do not hide the waiting list", () => {
   const seats = new SeatStates(new Uint16Array(4), 1);
   const kinds = [0, 1, 2, 3];
-  for (const [rev, states, expected] of [[1, [2, 0, 0, 1], false], [2, [0, 2, 2, 2], true], [3, [2, 0, 0, 0], true]]) {
+  for (const [rev, states, expected] of [
+    [1, [2, 0, 0, 1], false],
+    [2, [0, 2, 2, 2], true],
+    [3, [2, 0, 0, 0], true],
+  ]) {
     seats.replace(Uint8Array.from(states), rev);
     assert.equal(seats.hasOrdinary(kinds), expected, `${states}`);
   }

@@ -11,7 +11,10 @@ const page = new URL("../src/", import.meta.url);
 const read = (path) => readFileSync(new URL(path, page), "utf8");
 const files = readdirSync(new URL("texts/en", page));
 const english = files.flatMap((file) => new FluentResource(read(`texts/en/${file}`)).body.map(({ id }) => id));
-const code = readdirSync(page, { recursive: true }).filter((path) => path.endsWith(".js") && !/^(vendor|docs|wait)/.test(path)).map(read).join("\n");
+const code = readdirSync(page, { recursive: true })
+  .filter((path) => path.endsWith(".js") && !/^(vendor|docs|wait)/.test(path))
+  .map(read)
+  .join("\n");
 const { schemas } = JSON.parse(read("../../docs/openapi.json")).components;
 
 /** The names of the arguments of each text in a file, by its id. */
@@ -26,21 +29,36 @@ test("all languages have the same texts, and need no arguments that English lack
     for (const file of files) {
       const [own, original] = [outline(`texts/${language}/${file}`), outline(`texts/en/${file}`)];
       assert.deepEqual([...own.keys()], [...original.keys()]);
-      assert.deepEqual([...own].filter(([id, names]) => names.some((name) => !original.get(id).includes(name))), []);
+      assert.deepEqual(
+        [...own].filter(([id, names]) => names.some((name) => !original.get(id).includes(name))),
+        [],
+      );
     }
   }
-  assert.deepEqual(english.filter((id, index) => english.indexOf(id) !== index), [], "ids in two files");
+  assert.deepEqual(
+    english.filter((id, index) => english.indexOf(id) !== index),
+    [],
+    "ids in two files",
+  );
 });
 
 test("every text that the code names exists", () => {
   const named = [...code.matchAll(/\bt\("([\w-]+)"/g)].map(([, id]) => id);
-  assert.deepEqual(named.filter((id) => !english.includes(id)), []);
+  assert.deepEqual(
+    named.filter((id) => !english.includes(id)),
+    [],
+  );
 });
 
 test("every text is used", () => {
-  const patterns = [...code.matchAll(/`((?:[\w-]|\$\{[^}`]*\})*)`/g)].map(([, id]) => id.replace(/\$\{[^}]*\}/g, ".+")).filter((id) => /\w/.test(id));
+  const patterns = [...code.matchAll(/`((?:[\w-]|\$\{[^}`]*\})*)`/g)]
+    .map(([, id]) => id.replace(/\$\{[^}]*\}/g, ".+"))
+    .filter((id) => /\w/.test(id));
   const isUsed = (id) => code.includes(`"${id}"`) || patterns.some((pattern) => new RegExp(`^${pattern}$`).test(id));
-  assert.deepEqual(english.filter((id) => !isUsed(id)), []);
+  assert.deepEqual(
+    english.filter((id) => !isUsed(id)),
+    [],
+  );
 });
 
 test("every problem that a fan can meet has a text", () => {
@@ -52,14 +70,23 @@ test("every problem that a fan can meet has a text", () => {
   const handled = "validation_failed limit_reached hold_ended hold_expired sale_round_changed join_again not_your_turn";
   const codes = Object.keys(schemas).flatMap((name) => name.match(/(?<=^problem\.)\w+/) ?? []);
   const exempt = `${others} ${handled}`.split(/\s+/);
-  assert.deepEqual(codes.filter((code) => !exempt.includes(code) && !english.includes(`error-${code}`)), []);
+  assert.deepEqual(
+    codes.filter((code) => !exempt.includes(code) && !english.includes(`error-${code}`)),
+    [],
+  );
 });
 
 test("every reason against deleting an account has a text", () => {
   const reasons = schemas["problem.erasure_refused"].properties.reason.enum;
-  assert.deepEqual(reasons.filter((reason) => !english.includes(`error-erasure_refused-${reason}`)), []);
+  assert.deepEqual(
+    reasons.filter((reason) => !english.includes(`error-erasure_refused-${reason}`)),
+    [],
+  );
 });
 
 test("every state of a ticket has a text", () => {
-  assert.deepEqual(schemas.Ticket.properties.state.enum.filter((state) => !english.includes(`ticket-${state}`)), []);
+  assert.deepEqual(
+    schemas.Ticket.properties.state.enum.filter((state) => !english.includes(`ticket-${state}`)),
+    [],
+  );
 });

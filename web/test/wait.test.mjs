@@ -26,12 +26,28 @@ test("ranks follow from positions", () => {
 });
 
 test("pages ask more often when their turn is near, and spread around an opening", () => {
-  assert.deepEqual([0, 1].map((random) => pause(10, [], 30, random)), [5, 6.25]);
-  assert.deepEqual([0, 1].map((random) => pause(600, [], 30, random)), [50, 62.5]);
-  assert.deepEqual([0, 1].map((random) => pause(Infinity, [], 30, random)), [96, 120]);
-  assert.deepEqual([0, 0.5, 1].map((random) => pause(Infinity, [-500, NaN, 40], 30, random)), [40, 55, 70]);
+  assert.deepEqual(
+    [0, 1].map((random) => pause(10, [], 30, random)),
+    [5, 6.25],
+  );
+  assert.deepEqual(
+    [0, 1].map((random) => pause(600, [], 30, random)),
+    [50, 62.5],
+  );
+  assert.deepEqual(
+    [0, 1].map((random) => pause(Infinity, [], 30, random)),
+    [96, 120],
+  );
+  assert.deepEqual(
+    [0, 0.5, 1].map((random) => pause(Infinity, [-500, NaN, 40], 30, random)),
+    [40, 55, 70],
+  );
   assert.equal(pause(Infinity, [7200], 30, 0), 96);
-  assert.deepEqual([0, 30].map((spread) => pause(Infinity, [-1], spread, 0)), [5, 30], "the last look came too early");
+  assert.deepEqual(
+    [0, 30].map((spread) => pause(Infinity, [-1], spread, 0)),
+    [5, 30],
+    "the last look came too early",
+  );
 });
 
 test("prices are written with the decimals of the currency", () => {
@@ -41,13 +57,42 @@ test("prices are written with the decimals of the currency", () => {
 });
 
 const now = Date.parse("2026-12-18T20:10:00Z");
-const event = { colors: { ground: "#141414", text: "#ffffff" }, object: "event", name: "Midnight Radio", on_sale_at: "2026-12-18T20:00:00Z", starts_at: "2027-03-01T19:00:00Z", time_zone: "Europe/Berlin", venue: { name: "Arena", city: "Hamburg" }, prices: [{ decimals: 2 }], per_user_limit: 8 };
+const event = {
+  colors: { ground: "#141414", text: "#ffffff" },
+  object: "event",
+  name: "Midnight Radio",
+  on_sale_at: "2026-12-18T20:00:00Z",
+  starts_at: "2027-03-01T19:00:00Z",
+  time_zone: "Europe/Berlin",
+  venue: { name: "Arena", city: "Hamburg" },
+  prices: [{ decimals: 2 }],
+  per_user_limit: 8,
+};
 const queue = {
-  object: "queue", state: "open", sale: "on_sale", count: 10_000_000, early: 9_900_000, distinct: 9_899_870, threshold: "0000000000000000",
-  per_minute: 1800, free: 94_000, price: { min: 4500, max: 18_900, currency: "EUR" }, incarnation: 0, kept: 0, as_of: new Date().toISOString(),
+  object: "queue",
+  state: "open",
+  sale: "on_sale",
+  count: 10_000_000,
+  early: 9_900_000,
+  distinct: 9_899_870,
+  threshold: "0000000000000000",
+  per_minute: 1800,
+  free: 94_000,
+  price: { min: 4500, max: 18_900, currency: "EUR" },
+  incarnation: 0,
+  kept: 0,
+  as_of: new Date().toISOString(),
   closes_at: "2026-12-18T19:50:00Z",
 };
-const terms = { object: "queue_draw", closes_at: "2026-12-18T19:50:00Z", identities: ["account", "mail"], rate_max: 1000, session_s: 600, spread_s: 30, commitment: "c0" };
+const terms = {
+  object: "queue_draw",
+  closes_at: "2026-12-18T19:50:00Z",
+  identities: ["account", "mail"],
+  rate_max: 1000,
+  session_s: 600,
+  spread_s: 30,
+  commitment: "c0",
+};
 const at = (position) => ({ place: { number: 5, person: "05", position } });
 const told = (own, changes = {}, more = {}) => tell({ queue: { ...queue, ...changes }, terms: { ...terms, ...more }, event, own, now });
 
@@ -57,7 +102,10 @@ test("people learn their real chances", () => {
   assert.equal(far.text, "94,000 seats are left. Numbers above 60,000 rarely get one. 3,204,111 people are before you.");
   const near = told(at("0100000000000000"), { threshold: "00e0000000000000", free: 20_000 });
   assert.equal(near.title, "You are number 77,343");
-  assert.equal(near.text, "20,000 seats are left. Numbers up to about 80,000 usually get one. 9,668 people are before you, which takes about 5 minutes.");
+  assert.equal(
+    near.text,
+    "20,000 seats are left. Numbers up to about 80,000 usually get one. 9,668 people are before you, which takes about 5 minutes.",
+  );
   assert.ok(near.share > 0.87 && near.share < 0.88 && Math.round(near.wait) === 322);
   assert.match(told(at("0100000000000000"), { free: 0 }).text, /^Nothing is left at the moment/);
   assert.match(told(at("0100000000000000"), { sale: "scheduled", state: "ready" }).text, /Seats go on sale at 18 Dec, 20:00\.$/);
@@ -77,7 +125,10 @@ test("people learn what they can do", () => {
   assert.match(told({}).text, /^You are number 9,999,871 if you join now\. 94,000 seats are left\. Numbers above 60,000/);
   assert.deepEqual([told(at(), early).title, told(at(), early).can], ["You are in the queue", undefined]);
   const drawing = { ...early, state: "drawing" };
-  assert.match(told(at(), drawing, { beacon: "drand quicknet" }).text, /^Now comes the draw\. It uses .* \(drand quicknet\) that nobody knows yet\.$/);
+  assert.match(
+    told(at(), drawing, { beacon: "drand quicknet" }).text,
+    /^Now comes the draw\. It uses .* \(drand quicknet\) that nobody knows yet\.$/,
+  );
   assert.match(told(at(), { ...drawing, beacon_late: true }, { beacon: "drand quicknet" }).text, /\(drand quicknet\), which is late\.$/);
   assert.match(told(at(), drawing).text, /It takes place in a moment\.$/);
   const turn = told(at("0000000000000005"), { threshold: "0000000000000006" });
@@ -122,7 +173,9 @@ async function visit(server, stored = new Map(), hash = "") {
   await load();
   await settle();
   return {
-    stored, sent, went,
+    stored,
+    sent,
+    went,
     shown: (id) => !elements.get(id).hidden && elements.get(id).textContent,
     async submit(fields = {}) {
       for (const [id, value] of Object.entries(fields)) {
@@ -164,7 +217,10 @@ function serverOf(state, answers = {}) {
   };
 }
 
-const inTurn = (...list) => () => list.shift();
+const inTurn =
+  (...list) =>
+  () =>
+    list.shift();
 const session = [200, { object: "queue_session", pass: "inside", until: "2999-01-01T00:00:00Z" }];
 const place = (number, more) => [200, { object: "queue_place", person: "05", number, early: true, incarnation: 0, ...more }];
 const refused = (status, code, more) => [status, { code, detail: `${code}.`, ...more }];
@@ -197,8 +253,14 @@ test("a person joins with a mailed code, finds the place again, and enters as a 
   assert.deepEqual([later.shown("title"), later.shown("live").split(".")[0]], ["It is your turn", "It is your turn"]);
   await later.submit();
   assert.deepEqual([later.went, later.shown("error")], [["/e/evt_1/seats"], ""]);
-  assert.deepEqual(later.sent.find(([name]) => name === "POST /user/guest"), ["POST /user/guest", { email: "ada@example.com" }]);
-  assert.deepEqual([JSON.parse(later.stored.get("boxoffice.queue.evt_1")).session.pass, later.stored.get("boxoffice.user")], ["inside", '{"id":"usr_1"}']);
+  assert.deepEqual(
+    later.sent.find(([name]) => name === "POST /user/guest"),
+    ["POST /user/guest", { email: "ada@example.com" }],
+  );
+  assert.deepEqual(
+    [JSON.parse(later.stored.get("boxoffice.queue.evt_1")).session.pass, later.stored.get("boxoffice.user")],
+    ["inside", '{"id":"usr_1"}'],
+  );
   later.close();
 });
 
@@ -243,8 +305,12 @@ test("a person who is refused during an outage joins after it, and sees the late
 });
 
 test("a link that is not valid changes nothing", async () => {
-  const stored = new Map([["boxoffice.queue.evt_1", JSON.stringify({ pass: "ada", place: { ...place(1)[1], position: "8000000000000001", life: 0 } })]]);
-  const wrong = refused(422, "validation_failed", { errors: [{ pointer: "/code", code: "wrong_code", detail: "must be the code from the e-mail" }] });
+  const stored = new Map([
+    ["boxoffice.queue.evt_1", JSON.stringify({ pass: "ada", place: { ...place(1)[1], position: "8000000000000001", life: 0 } })],
+  ]);
+  const wrong = refused(422, "validation_failed", {
+    errors: [{ pointer: "/code", code: "wrong_code", detail: "must be the code from the e-mail" }],
+  });
   const seen = await visit(serverOf({}, { "POST /event/evt_1/queue/pass": wrong }), stored, "#email=eve%40example.com&code=x");
   assert.match(seen.shown("text"), /You join as eve@example\.com\.$/);
   await seen.submit();
@@ -260,7 +326,11 @@ test("after a restore, everyone finds their place again, until that succeeds", a
   const restored = { state: "joining", distinct: 0, incarnation: 2, kept: 7 };
   const joining = inTurn(refused(409, "wrong_state"), place(8, { incarnation: 2 }));
   const seen = await visit(serverOf(restored, { "POST /event/evt_1/queue": joining }), new Map([[KEY, keptAt(6, 0)]]));
-  const progress = () => [seen.sent.filter(([name]) => name === "POST /event/evt_1/queue").length, JSON.parse(seen.stored.get(KEY)).place.number, seen.shown("error")];
+  const progress = () => [
+    seen.sent.filter(([name]) => name === "POST /event/evt_1/queue").length,
+    JSON.parse(seen.stored.get(KEY)).place.number,
+    seen.shown("error"),
+  ];
   assert.deepEqual(progress(), [1, 6, "wrong_state."]);
   await seen.later();
   assert.deepEqual(progress(), [2, 8, ""]);
@@ -303,7 +373,8 @@ test("a person who has entered continues on another device", async () => {
 
 test("during a pause, only a person who has entered continues on another device", async () => {
   const state = { state: "paused", threshold: "0000000000000002" };
-  const open = (answer) => visit(serverOf(state, { "POST /event/evt_1/queue/enter": answer }), new Map([[KEY, keptAt(5, 0, { position: "0000000000000001" })]]));
+  const open = (answer) =>
+    visit(serverOf(state, { "POST /event/evt_1/queue/enter": answer }), new Map([[KEY, keptAt(5, 0, { position: "0000000000000001" })]]));
   const inside = await open(session);
   assert.deepEqual([inside.shown("title"), inside.shown("go")], ["The queue is paused", "Enter and choose seats"]);
   await inside.submit();
@@ -327,7 +398,10 @@ test("an account joins without a code, unless it is logged out", async () => {
   const ada = await visit(serverOf(state, logIn("customer")), known());
   assert.deepEqual([ada.shown("go"), ada.shown("other")], ["Join with your account", "Join in another way"]);
   await ada.submit();
-  assert.deepEqual([ada.shown("title"), JSON.parse(ada.stored.get("boxoffice.queue.evt_1")).email], ["You are in the queue", "ada@example.com"]);
+  assert.deepEqual(
+    [ada.shown("title"), JSON.parse(ada.stored.get("boxoffice.queue.evt_1")).email],
+    ["You are in the queue", "ada@example.com"],
+  );
   ada.close();
   const guest = await visit(serverOf(state, logIn("guest")), known());
   await guest.submit();
@@ -336,7 +410,9 @@ test("an account joins without a code, unless it is logged out", async () => {
 });
 
 test("a turn that is over leads to the end of the queue", async () => {
-  const stored = new Map([["boxoffice.queue.evt_1", JSON.stringify({ pass: "ada", place: { ...place(1)[1], position: "0000000000000001", life: 0 } })]]);
+  const stored = new Map([
+    ["boxoffice.queue.evt_1", JSON.stringify({ pass: "ada", place: { ...place(1)[1], position: "0000000000000001", life: 0 } })],
+  ]);
   const answers = {
     "POST /event/evt_1/queue/enter": refused(409, "join_again", { reason: "join_again" }),
     "POST /event/evt_1/queue": place(20, { position: "8000000000000020" }),
@@ -354,7 +430,10 @@ test("when no ordinary seats are left, the page says so and leads to the waiting
   const state = {};
   const seen = await visit(serverOf(state), new Map([[KEY, keptAt(6, 0, { position: "0000000000000005" })]]));
   assert.equal(seen.shown("waitlist"), false);
-  for (const [threshold, title] of [["0000000000000000", "You are number 1"], ["0000000000000006", "It is your turn"]]) {
+  for (const [threshold, title] of [
+    ["0000000000000000", "You are number 1"],
+    ["0000000000000006", "It is your turn"],
+  ]) {
     Object.assign(state, { free: 0, threshold });
     await seen.later();
     assert.equal(seen.shown("title"), title);

@@ -7,9 +7,19 @@ import { byEvent, fetchTickets, mayTransfer, refundOf, storedTickets, storeTicke
 import { Store } from "./store.mjs";
 
 const euros = (amount) => ({ amount, currency: "EUR", decimals: 2 });
-const eventOn = (day, more) => ({ id: day, starts_at: `${day}T20:00:00Z`, entry: { doors_close_at: `${day}T23:00:00Z`, transfer: true }, ...more });
+const eventOn = (day, more) => ({
+  id: day,
+  starts_at: `${day}T20:00:00Z`,
+  entry: { doors_close_at: `${day}T23:00:00Z`, transfer: true },
+  ...more,
+});
 const ticket = (id, event = eventOn("2031-05-01"), more = {}) => ({ id, event, state: "issued", price: euros(999), ...more });
-const apiOf = (...pages) => ({ paths: [], async get(path) { return this.paths.push(path), pages.shift(); } });
+const apiOf = (...pages) => ({
+  paths: [],
+  async get(path) {
+    return (this.paths.push(path), pages.shift());
+  },
+});
 const ids = (tickets) => tickets.map(({ id }) => id);
 
 test("stored tickets are only shown to their owner", () => {
@@ -39,12 +49,15 @@ test("a list with gaps removes no ticket from the device", async () => {
 test("the next event comes first, also after its start, and past events last", () => {
   const tickets = ["2031-04-01", "2031-06-01", "2031-04-20", "2031-05-01"].map((day) => ticket(day, eventOn(day)));
   const groups = byEvent([...tickets, ticket("0", undefined, { state: "void" })], Date.parse("2031-05-01T21:00:00Z"));
-  assert.deepEqual(groups.map(({ tickets, isPast }) => [...ids(tickets), isPast]), [
-    ["2031-05-01", "0", false],
-    ["2031-06-01", false],
-    ["2031-04-20", true],
-    ["2031-04-01", true],
-  ]);
+  assert.deepEqual(
+    groups.map(({ tickets, isPast }) => [...ids(tickets), isPast]),
+    [
+      ["2031-05-01", "0", false],
+      ["2031-06-01", false],
+      ["2031-04-20", true],
+      ["2031-04-01", true],
+    ],
+  );
 });
 
 test("the promised refund is the ledger's: what is kept rounds up", () => {
@@ -53,11 +66,17 @@ test("the promised refund is the ledger's: what is kept rounds up", () => {
     return refundOf(ticket("a", eventOn("2031-05-01", { refunds }), more), now)?.amount;
   };
   assert.deepEqual([refund({}), refund({ keep_bps: 1000, keep_fixed: euros(50) }), refund({ keep_fixed: euros(5000) })], [999, 849, 0]);
-  assert.deepEqual([refund({ who: "staff" }), refund({}, { state: "checked_in" }), refund({}, {}, Date.parse("2031-04-01"))], [undefined, undefined, undefined]);
+  assert.deepEqual(
+    [refund({ who: "staff" }), refund({}, { state: "checked_in" }), refund({}, {}, Date.parse("2031-04-01"))],
+    [undefined, undefined, undefined],
+  );
 });
 
 test("transfers follow the event's rules", () => {
   const may = (entry, now = 0) => mayTransfer(ticket("a", { entry }), now);
   const limited = { transfer: true, transfer_until: "2031-04-01T00:00:00Z" };
-  assert.deepEqual([may({ transfer: true }), may({ transfer: false }), may(limited), may(limited, Date.parse("2031-04-01"))], [true, false, true, false]);
+  assert.deepEqual(
+    [may({ transfer: true }), may({ transfer: false }), may(limited), may(limited, Date.parse("2031-04-01"))],
+    [true, false, true, false],
+  );
 });

@@ -11,7 +11,16 @@ import { Duplicate } from "./duplicate.js";
 import { useBinding } from "./editor/binding.js";
 import { Draft, keptForm } from "./editor/draft.js";
 import {
-  beginningNow, blankForm, bodyOf, fieldFor, formOf, levelsOf, PALETTES, storedPlan, usedLevels, withPricesMoved,
+  beginningNow,
+  blankForm,
+  bodyOf,
+  fieldFor,
+  formOf,
+  levelsOf,
+  PALETTES,
+  storedPlan,
+  usedLevels,
+  withPricesMoved,
 } from "./editor/form.js";
 import { lookOf, PlanFields, takeVenuePlan } from "./editor/plan.js";
 import { PolicyChart, PolicyFields } from "./editor/pricing.js";

@@ -61,17 +61,31 @@ function answer(/** @type {any} */ api, /** @type {string} */ status, /** @type 
   const fold = h(
     "details",
     { class: "answer" },
-    h("summary", null, h("span", { class: `status ${status < "400" ? "" : "bad"}` }, status), " ", h("span", null, firstLine(whole.description))),
+    h(
+      "summary",
+      null,
+      h("span", { class: `status ${status < "400" ? "" : "bad"}` }, status),
+      " ",
+      h("span", null, firstLine(whole.description)),
+    ),
   );
   fold.addEventListener("toggle", () => {
     if (fold.children.length > 1) return;
     const names = Object.keys(whole.headers ?? {});
     const contents = Object.entries(whole.content ?? {}).map(([type, { schema }]) => [
       h("p", null, h("code", null, type), h("span", { class: "type" }, kind(api, schema))),
-      schema.anyOf ? schema.anyOf.map((/** @type {any} */ one) => [h("p", { class: "name" }, nameOf(one)), members(api, one)]) : members(api, schema),
+      schema.anyOf
+        ? schema.anyOf.map((/** @type {any} */ one) => [h("p", { class: "name" }, nameOf(one)), members(api, one)])
+        : members(api, schema),
       status < "300" && type === "application/json" && h("pre", null, JSON.stringify(sample(api, schema), null, 2)),
     ]);
-    const inside = h("div", { class: "note" }, markdown(whole.description), names.length > 0 && h("p", null, `Headers: ${names.join(", ")}`), contents);
+    const inside = h(
+      "div",
+      { class: "note" },
+      markdown(whole.description),
+      names.length > 0 && h("p", null, `Headers: ${names.join(", ")}`),
+      contents,
+    );
     fold.append(inside);
   });
   return fold;
@@ -93,7 +107,13 @@ function operation(/** @type {any} */ api, /** @type {string} */ path, /** @type
   const fold = h(
     "details",
     { class: "operation", id: told.operationId },
-    h("summary", null, h("span", { class: `method ${method}` }, method.toUpperCase()), h("code", { class: "path" }, path), h("span", { class: "about" }, told.summary)),
+    h(
+      "summary",
+      null,
+      h("span", { class: `method ${method}` }, method.toUpperCase()),
+      h("code", { class: "path" }, path),
+      h("span", { class: "about" }, told.summary),
+    ),
   );
   fold.addEventListener("toggle", () => {
     if (fold.children.length > 1) return;
@@ -129,7 +149,13 @@ function section(/** @type {any} */ api, /** @type {any} */ tag) {
     const link = h("a", { href: `#${told.operationId}` }, told.summary);
     return { node, link, texts: [path, method, told.summary, told.operationId, told.description ?? "", ...codes] };
   });
-  const whole = h("section", { "aria-label": tag.name }, h("h2", null, tag.name), h("p", null, tag.description), nodes.map(({ node }) => node));
+  const whole = h(
+    "section",
+    { "aria-label": tag.name },
+    h("h2", null, tag.name),
+    h("p", null, tag.description),
+    nodes.map(({ node }) => node),
+  );
   const heading = h("h2", null, tag.name);
   return { whole, heading, nodes };
 }
@@ -152,8 +178,16 @@ async function start() {
   if (!response.ok) throw new Error(`/openapi.json: ${response.status}`);
   const api = await response.json();
   const sections = api.tags.map((/** @type {any} */ tag) => section(api, tag));
-  fill(main, h("h1", null, `${api.info.title} API ${api.info.version}`), h("div", { class: "text" }, markdown(api.info.description)), sections.map((/** @type {any} */ one) => one.whole));
-  fill(contents, sections.map((/** @type {any} */ one) => [one.heading, one.nodes.map((/** @type {any} */ { link }) => link)]));
+  fill(
+    main,
+    h("h1", null, `${api.info.title} API ${api.info.version}`),
+    h("div", { class: "text" }, markdown(api.info.description)),
+    sections.map((/** @type {any} */ one) => one.whole),
+  );
+  fill(
+    contents,
+    sections.map((/** @type {any} */ one) => [one.heading, one.nodes.map((/** @type {any} */ { link }) => link)]),
+  );
   query.addEventListener("input", () => {
     let count = 0;
     for (const { whole, heading, nodes } of sections) {

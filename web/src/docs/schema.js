@@ -9,7 +9,10 @@
 export function resolve(document, value) {
   const target = value?.$ref;
   if (typeof target !== "string") return value ?? {};
-  const steps = target.slice(2).split("/").map((step) => step.replaceAll("~1", "/").replaceAll("~0", "~"));
+  const steps = target
+    .slice(2)
+    .split("/")
+    .map((step) => step.replaceAll("~1", "/").replaceAll("~0", "~"));
   return steps.reduce((at, step) => at?.[step], document) ?? {};
 }
 
@@ -123,5 +126,8 @@ const quote = (/** @type {string} */ text) => `'${text.replaceAll("'", "'\\''")}
  */
 export function matches(query, texts) {
   const all = texts.join(" ").toLowerCase();
-  return query.toLowerCase().split(/\s+/).every((word) => all.includes(word));
+  return query
+    .toLowerCase()
+    .split(/\s+/)
+    .every((word) => all.includes(word));
 }

@@ -46,7 +46,11 @@ function decodeBase45(text) {
 const importKey = async ({ x }) => crypto.subtle.importKey("jwk", { kty: "OKP", crv: "Ed25519", x }, "Ed25519", false, ["verify"]);
 
 /** Old browsers lack Ed25519, and all lack it without HTTPS. @param {PublicKey[]} keys */
-export const mayVerify = (keys) => Promise.all(keys.map(importKey)).then(() => true, () => false);
+export const mayVerify = (keys) =>
+  Promise.all(keys.map(importKey)).then(
+    () => true,
+    () => false,
+  );
 
 /** Whether one of the keys signed a code. Fails unless `mayVerify`. @param {Pass} pass @param {PublicKey[]} keys */
 export async function isSigned(pass, keys) {

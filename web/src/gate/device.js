@@ -4,9 +4,32 @@ import { useEffect, useRef, useState } from "../vendor/preact.js";
 
 /** Each note is a frequency in hertz and a duration in seconds. The vibration is in milliseconds, on and off in turn. */
 const SIGNALS = {
-  yes: { wave: "sine", notes: [[880, 0.08], [1320, 0.14]], vibration: [60] },
-  check: { wave: "sine", notes: [[880, 0.08], [1320, 0.14], [880, 0.08], [1320, 0.14]], vibration: [60, 80, 60] },
-  no: { wave: "square", notes: [[196, 0.22], [147, 0.4]], vibration: [250, 100, 250] },
+  yes: {
+    wave: "sine",
+    notes: [
+      [880, 0.08],
+      [1320, 0.14],
+    ],
+    vibration: [60],
+  },
+  check: {
+    wave: "sine",
+    notes: [
+      [880, 0.08],
+      [1320, 0.14],
+      [880, 0.08],
+      [1320, 0.14],
+    ],
+    vibration: [60, 80, 60],
+  },
+  no: {
+    wave: "square",
+    notes: [
+      [196, 0.22],
+      [147, 0.4],
+    ],
+    vibration: [250, 100, 250],
+  },
 };
 
 /** A hand scanner types at least this many characters, with pauses of less than this many milliseconds. */
@@ -54,7 +77,10 @@ export function useWakefulness() {
   const wake = () => {
     if ((audio ??= new AudioContext()).state !== "running") audio.resume().catch(() => {});
     const forget = () => (lock.current = undefined);
-    lock.current ??= navigator.wakeLock?.request("screen").then((held) => (held.onrelease = forget), () => {});
+    lock.current ??= navigator.wakeLock?.request("screen").then(
+      (held) => (held.onrelease = forget),
+      () => {},
+    );
   };
   useListener(window, "click", wake);
   useListener(window, "keydown", wake);

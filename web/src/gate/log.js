@@ -96,7 +96,9 @@ export class Log {
    */
   async upload(api, post) {
     for (;;) {
-      const lines = this.unsent().filter((line) => isSamePost(line, post)).slice(0, BATCH);
+      const lines = this.unsent()
+        .filter((line) => isSamePost(line, post))
+        .slice(0, BATCH);
       if (lines.length === 0) return;
       const undo = lines.findIndex(({ kind }) => kind === "undo");
       const batch = undo < 0 ? lines : lines.slice(0, Math.max(1, undo));

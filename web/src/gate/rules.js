@@ -57,7 +57,11 @@ const eventDay = (at, zone) => Date.parse(isoDay(at, zone)) / DAY - Number(timeO
 /** The use of a ticket as the door list has it. @param {Listed | undefined} listed @returns {Entry | undefined} */
 export function listedUse(listed) {
   if (!listed?.last_scan) return undefined;
-  const { state, entries, last_scan: { at, gate } } = listed;
+  const {
+    state,
+    entries,
+    last_scan: { at, gate },
+  } = listed;
   return { isInside: state === "checked_in", entries, at: Date.parse(at), gate };
 }
 
@@ -69,7 +73,10 @@ const PLAIN = { ß: "ss", ø: "o", ł: "l", đ: "d", ð: "d", ı: "i", æ: "ae",
 
 /** Words without case and accents, with a space before and after each. `A10` is two words. @param {string} text */
 function fold(text) {
-  const letters = text.normalize("NFKD").toLowerCase().replace(/[\p{M}'’]/gu, "");
+  const letters = text
+    .normalize("NFKD")
+    .toLowerCase()
+    .replace(/[\p{M}'’]/gu, "");
   const apart = letters.replace(/\d+/g, " $& ");
   return ` ${apart} `.replace(/[ßøłđðıæœþ]/g, (letter) => PLAIN[letter]).replace(/[^\p{L}\p{N}]+/gu, " ");
 }

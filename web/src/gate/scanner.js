@@ -113,7 +113,10 @@ export class Scanner {
   /** @param {Line} line @returns {Promise<Reply | null>} */
   ask(line) {
     const body = { ...shownIn(line), event: line.event, gate: line.gate, nonce: line.nonce, direction: line.kind };
-    return this.api.request("POST", "/scan", { body }).then((scan) => ({ scan }), (error) => (isRefusal(error) ? { error } : null));
+    return this.api.request("POST", "/scan", { body }).then(
+      (scan) => ({ scan }),
+      (error) => (isRefusal(error) ? { error } : null),
+    );
   }
 
   /** @param {Line} line @param {Reply} reply @returns {Promise<Answer>} */
@@ -149,7 +152,10 @@ export class Scanner {
     const after = decide(terms, this.tickets.get(ticket), this.useOf(ticket), { ticket, epoch: pass?.epoch, direction, at, gate });
     if ("reason" in after) return after;
     const made = { ...line, after, place: this.detailsOf(ticket).place };
-    return this.log.add(made).then(() => ({ line: made }), () => ({ reason: "not_stored" }));
+    return this.log.add(made).then(
+      () => ({ line: made }),
+      () => ({ reason: "not_stored" }),
+    );
   }
 
   /** @param {Line} line @param {Reply | null} late */
@@ -188,7 +194,10 @@ export class Scanner {
     const isNew = (/** @type {Line} */ line) =>
       line.event === this.terms?.event && !line.conflict && (line.sentAt ?? Infinity) > this.readAt.terms;
     const step = (/** @type {Line} */ { kind, after }) => Number(kind === "in" && after?.entries === 1) - Number(kind === "undo" && !after);
-    return Math.max(0, this.log.lines.filter(isNew).reduce((sum, line) => sum + step(line), this.terms?.admitted ?? 0));
+    return Math.max(
+      0,
+      this.log.lines.filter(isNew).reduce((sum, line) => sum + step(line), this.terms?.admitted ?? 0),
+    );
   }
 
   hasClosed() {
@@ -205,7 +214,9 @@ export class Scanner {
       this.readList();
     };
     const failed = () => void (this.isOffline = true);
-    return (this.syncing ??= run().catch(failed).finally(() => ((this.syncing = null), this.changed())));
+    return (this.syncing ??= run()
+      .catch(failed)
+      .finally(() => ((this.syncing = null), this.changed())));
   }
 
   /** Returns whether it has sent anything. */
@@ -299,7 +310,11 @@ export class Scanner {
     access.ended = ended;
     // Another tab may have added a link.
     const mark = (/** @type {Access[]} */ links) => links.map((link) => (link.token === access.token ? access : link));
-    await this.store.get("links").then((links) => this.store.set("links", mark(links))).then(() => this.forgetNames()).catch(() => {});
+    await this.store
+      .get("links")
+      .then((links) => this.store.set("links", mark(links)))
+      .then(() => this.forgetNames())
+      .catch(() => {});
   }
 }
 

@@ -54,7 +54,12 @@ export function explain(status, problem) {
  * @param {Partial<Schema<"FieldError">>} error
  */
 function explainField({ pointer = "", detail, code }) {
-  const name = pointer.startsWith("?") ? "query" : pointer.split("/").filter((part) => /\D/.test(part)).pop();
+  const name = pointer.startsWith("?")
+    ? "query"
+    : pointer
+        .split("/")
+        .filter((part) => /\D/.test(part))
+        .pop();
   const known = [`invalid-${name}-${code}`, `invalid-${name}`].find(hasText);
   if (known) return t(known);
   const field = name?.replaceAll("_", " ");
@@ -129,7 +134,9 @@ export class Api {
     for (let renewed = false; ; renewed = true) {
       /** @type {Record<string, string>} */
       const headers = { Accept: accept, ...(this.token && { Authorization: `Bearer ${this.token}` }) };
-      const response = await this.fetch(path, { headers, credentials: "same-origin", signal: AbortSignal.timeout(timeoutMs) }).catch(() => null);
+      const response = await this.fetch(path, { headers, credentials: "same-origin", signal: AbortSignal.timeout(timeoutMs) }).catch(
+        () => null,
+      );
       if (!response) throw new ApiError(t("error-network"));
       if (response.ok) return response.blob();
       if (response.status === 401 && !renewed && this.renew && (await this.renew())) continue;
@@ -221,7 +228,8 @@ export class Api {
         signal: AbortSignal.timeout(file ? 120_000 : 15_000),
       });
       // A response from a cache has the date of its first delivery.
-      if (method !== "GET" || response.headers.get("cache-control")?.includes("no-store")) this.readClock(response.headers.get("date"), sent);
+      if (method !== "GET" || response.headers.get("cache-control")?.includes("no-store"))
+        this.readClock(response.headers.get("date"), sent);
       const text = await response.text();
       const body = parse(text, response.ok);
       if (response.ok && typeof body === "object") {

@@ -33,12 +33,15 @@ export function eventsPath(filters, limit) {
 }
 
 /** Organisers can invent categories, so not each has a text. @param {string} category */
-export const categoryName = (category) => (hasText(`category-${category}`) ? t(`category-${category}`) : category.replace(/^./, (first) => first.toUpperCase()));
+export const categoryName = (category) =>
+  hasText(`category-${category}`) ? t(`category-${category}`) : category.replace(/^./, (first) => first.toUpperCase());
 
 /** `from €55`, or `€28` if there is one price. @param {FullEvent} event */
 export function priceText({ sale, prices }) {
   const lowest = sale?.from_price ?? [...prices].sort((a, b) => a.amount - b.amount)[0];
-  return prices.some(({ amount }) => amount > lowest.amount) ? t("price-from", { price: money(lowest, { exact: lowest.amount === 0 }) }) : money(lowest);
+  return prices.some(({ amount }) => amount > lowest.amount)
+    ? t("price-from", { price: money(lowest, { exact: lowest.amount === 0 }) })
+    : money(lowest);
 }
 
 /** @param {{event: FullEvent, heading: "h2" | "h3"}} props */
@@ -115,7 +118,8 @@ export function Filters({ query }) {
     const changes = { ...(name === "when" && { from: "", to: "" }), [name]: isOn ? "" : value };
     return html`<a key=${value} class=${name} href=${searchUrl(query, changes)} aria-current=${isOn ? "true" : undefined}>${label}</a>`;
   };
-  const onCity = (/** @type {Event & {currentTarget: HTMLSelectElement}} */ event) => navigate(searchUrl(query, { city: event.currentTarget.value }));
+  const onCity = (/** @type {Event & {currentTarget: HTMLSelectElement}} */ event) =>
+    navigate(searchUrl(query, { city: event.currentTarget.value }));
   return html`<nav class="filters page" aria-label=${t("filters")}>
     ${["tonight", "weekend", "dates"].map((when) => toggle("when", when, t(`when-${when}`)))}
     ${valuesOf("category").map((category) => toggle("category", category, categoryName(category)))}

@@ -20,7 +20,9 @@ export function money(value, { exact = false } = {}) {
   const { currency, decimals } = value;
   const major = value.amount / 10 ** decimals;
   const minimumFractionDigits = Number.isInteger(major) && !exact ? 0 : decimals;
-  return new Intl.NumberFormat(language, { style: "currency", currency, minimumFractionDigits, maximumFractionDigits: decimals }).format(major);
+  return new Intl.NumberFormat(language, { style: "currency", currency, minimumFractionDigits, maximumFractionDigits: decimals }).format(
+    major,
+  );
 }
 
 /** A number with thousands separators. @param {number} value */
@@ -159,7 +161,10 @@ export function saleNote(event, now) {
 export function refundText({ who, until, until_hours_before: hours, keep_bps: share, keep_fixed: fixed }, zone, now) {
   if (who !== "buyer") return t(`refunds-${who}`);
   if (until && Date.parse(until) <= now) return t("refunds-over");
-  const fees = [share > 0 && t("refunds-share", { percent: share / 100 }), fixed.amount > 0 && t("refunds-fixed", { amount: money(fixed) })];
+  const fees = [
+    share > 0 && t("refunds-share", { percent: share / 100 }),
+    fixed.amount > 0 && t("refunds-fixed", { amount: money(fixed) }),
+  ];
   const kept = listOf(fees.filter((fee) => fee !== false));
   const relative = hours === undefined ? "none" : t("refunds-before", { hours });
   return t(kept ? "refunds-part" : "refunds-full", { until: until && !isDistant(until) ? shortDate(until, zone, now) : relative, kept });

@@ -29,9 +29,15 @@ export function Poster({ event, width = 640, isBanner = false }) {
   const [, setHasFont] = useState(false);
   const [brokenUrl, setBrokenUrl] = useState("");
   useLayoutEffect(() => {
-    const observer = new ResizeObserver(([{ contentRect: box }]) => box.height > 0 && setShape(Math.round((box.width / box.height) * 100) / 100));
+    const observer = new ResizeObserver(
+      ([{ contentRect: box }]) => box.height > 0 && setShape(Math.round((box.width / box.height) * 100) / 100),
+    );
     if (node.current) observer.observe(node.current);
-    if (!document.fonts.check(FONT)) document.fonts.load(FONT).then(() => setHasFont(true), () => {});
+    if (!document.fonts.check(FONT))
+      document.fonts.load(FONT).then(
+        () => setHasFont(true),
+        () => {},
+      );
     return () => observer.disconnect();
   }, []);
   const url = event.images[0]?.url;
@@ -76,7 +82,9 @@ function randomOf(text) {
 /** Arcs of seats around a stage at the bottom edge. @param {Canvas} canvas */
 function seats({ width, random, isBanner }) {
   const gap = isBanner ? 21 : (19 + random() * 9) * Math.max(1, width / HEIGHT);
-  const [centreX, centreY] = isBanner ? [width * 0.84, HEIGHT + 10] : [width * [0.5, 0.5, 0.15, 0.85][Math.floor(random() * 4)], HEIGHT + 20];
+  const [centreX, centreY] = isBanner
+    ? [width * 0.84, HEIGHT + 10]
+    : [width * [0.5, 0.5, 0.15, 0.85][Math.floor(random() * 4)], HEIGHT + 20];
   // A banner has no edge beside its text, so its arcs end before that side.
   const reach = isBanner ? centreX - gap / 2 : Math.hypot(width, HEIGHT);
   const aisle = 0.25 + random() * 0.25;
@@ -150,7 +158,12 @@ function names(canvas) {
     .filter((word) => !/^\p{Ll}+$/u.test(word))
     .map((word) => word.toUpperCase());
   const longest = [...words].sort((a, b) => b.length - a.length).slice(0, 3);
-  return longest.length > 0 ? stack(words.filter((word) => longest.includes(word)), canvas) : seats(canvas);
+  return longest.length > 0
+    ? stack(
+        words.filter((word) => longest.includes(word)),
+        canvas,
+      )
+    : seats(canvas);
 }
 
 /** Day and month. @param {Canvas} canvas */
@@ -168,7 +181,10 @@ function pitch({ event, width }) {
   const [middle, box] = [width / 2, Math.min(width * 0.56, 260)];
   const lines = (/** @type {number} */ edge, /** @type {number} */ inward) =>
     `M${middle - box / 2} ${edge}v${inward * 62}h${box}v${-inward * 62}M${middle - 72} 250a72 72 0 0 ${inward > 0 ? 1 : 0} 144 0`;
-  const half = (/** @type {number} */ index, /** @type {string} */ color) => html`
+  const half = (
+    /** @type {number} */ index,
+    /** @type {string} */ color,
+  ) => html`
     <path d=${index ? lines(HEIGHT, -1) : lines(0, 1)} fill="none" stroke=${color} stroke-width="4" opacity=${codes.length ? 0.35 : 1} />
     <text x=${middle} y=${125 + 250 * index + (size * CAPITAL) / 2} font-size=${size} text-anchor="middle" fill=${color}>${codes[index]}</text>
   `;

@@ -80,7 +80,8 @@ export function navigate(target, { replace = false } = {}) {
 /** Handles a click on a link to a page of the shop. @param {MouseEvent} event */
 export function followLink(event) {
   const link = event.target instanceof Element ? event.target.closest("a[href]") : null;
-  if (!(link instanceof HTMLAnchorElement) || link.target || link.download || link.origin !== location.origin || !match(link.pathname)) return;
+  if (!(link instanceof HTMLAnchorElement) || link.target || link.download || link.origin !== location.origin || !match(link.pathname))
+    return;
   if (event.defaultPrevented || event.button !== 0 || event.metaKey || event.ctrlKey || event.shiftKey || event.altKey) return;
   event.preventDefault();
   navigate(link.href, { replace: link.href === location.href });

@@ -19,7 +19,8 @@ export function Shell({ name, query, isBare, children }) {
   useEffect(() => void (error && recover()), [location.href]);
   const content = error ? html`<${Unavailable} />` : children;
   const skip = (/** @type {Event} */ event) => (event.preventDefault(), document.getElementById("main")?.focus());
-  const framed = () => html`
+  const framed =
+    () => html`
     <a class="skip" href="#main" onClick=${skip}>${t("skip")}</a>
     <${Header} name=${name} text=${(name === "search" && query.get("q")) || ""} />
     <${RunningHolds} />
@@ -91,7 +92,10 @@ function SearchField({ text, isWanted }) {
     setOpen(Boolean(step));
   };
   const onInput = () => (setTyped(input.current?.value ?? ""), setOpen(true), setActive(-1));
-  const onSubmit = (/** @type {Event} */ event) => (event.preventDefault(), search(options[active]?.text ?? input.current?.value.trim() ?? ""));
+  const onSubmit = (/** @type {Event} */ event) => (
+    event.preventDefault(),
+    search(options[active]?.text ?? input.current?.value.trim() ?? "")
+  );
   const keepFocus = (/** @type {Event} */ event) => event.preventDefault();
   return html`<form class="find" role="search" onSubmit=${onSubmit}>
     <input ref=${input} type="search" role="combobox" value=${typed} maxlength="200" autocomplete="off" enterkeyhint="search"
@@ -113,7 +117,9 @@ const HOLD = "boxoffice.hold.";
 /** The holds that the checkout has stored on this device. @returns {{event: string, hold: Schema<"Hold">, name: string}[]} */
 export function storedHolds() {
   const keys = Object.keys(localStorage).filter((key) => key.startsWith(HOLD));
-  return keys.map((key) => ({ name: "", ...JSON.parse(localStorage.getItem(key) ?? "{}"), event: key.slice(HOLD.length) })).filter(({ hold }) => hold);
+  return keys
+    .map((key) => ({ name: "", ...JSON.parse(localStorage.getItem(key) ?? "{}"), event: key.slice(HOLD.length) }))
+    .filter(({ hold }) => hold);
 }
 
 function RunningHolds() {

@@ -140,7 +140,14 @@ export function Dialog({ title, close, children }) {
  */
 export function Lazy({ load, name, ...props }) {
   const [state, setState] = useState(/** @type {{module?: Record<string, unknown>, hasFailed?: boolean}} */ ({}));
-  useEffect(() => void withAssets(load()).then((module) => setState({ module }), () => setState({ hasFailed: true })), [name]);
+  useEffect(
+    () =>
+      void withAssets(load()).then(
+        (module) => setState({ module }),
+        () => setState({ hasFailed: true }),
+      ),
+    [name],
+  );
   // Browsers remember that an import failed, until the next page load.
   if (state.hasFailed) return html`<${Failure} error=${t("error-network")} retry=${() => location.reload()} />`;
   return state.module?.[name] ? html`<${state.module[name]} ...${props} />` : null;

@@ -26,12 +26,19 @@ export default function Account({ fragment }) {
 function Settings({ user }) {
   const [isErased, setErased] = useState(false);
   useTitle(t("your-account"));
-  if (isErased) return html`<${FormPage} title=${t("erased")} lead=${t("erased-text")}><a class="button" href="/">${t("all-events")}</a><//>`;
+  if (isErased)
+    return html`<${FormPage} title=${t("erased")} lead=${t("erased-text")}><a class="button" href="/">${t("all-events")}</a><//>`;
   if (!user || user.role === "guest") {
     return html`<${FormPage} title=${t("your-account")} lead=${t("log-in-first")}><a class="button" href=${loginUrl()}>${t("log-in")}</a><//>`;
   }
-  const changePassword = async (/** @type {Values} */ { current, password }) => (await session.changePassword(current, password), t("password-changed"));
-  const changeEmail = async (/** @type {Values} */ { email, current }) => (await api.post("/user/email", { email, password: current }), t("email-link-sent", { email }));
+  const changePassword = async (/** @type {Values} */ { current, password }) => (
+    await session.changePassword(current, password),
+    t("password-changed")
+  );
+  const changeEmail = async (/** @type {Values} */ { email, current }) => (
+    await api.post("/user/email", { email, password: current }),
+    t("email-link-sent", { email })
+  );
   const rename = async (/** @type {Values} */ { name }) => (await session.rename(name), t("name-changed"));
   const erase = async (/** @type {Values} */ { current }) => {
     await session.erase(current);

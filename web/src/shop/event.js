@@ -2,7 +2,19 @@
 
 import { ApiError } from "../shared/api.js";
 import {
-  isDistant, isOver, isUndated, listOf, longDate, money, reentryText, refundText, shortDate, startText, timeOf, typePrice, venueText,
+  isDistant,
+  isOver,
+  isUndated,
+  listOf,
+  longDate,
+  money,
+  reentryText,
+  refundText,
+  shortDate,
+  startText,
+  timeOf,
+  typePrice,
+  venueText,
 } from "../shared/format.js";
 import { Band } from "../shared/poster.js";
 import { api, session, useEvent, useGet, useInterval, useTitle, useUser } from "../shared/shop.js";
@@ -79,12 +91,14 @@ function Missing({ error, retry }) {
 
 /** @param {{levels: Schema<"LevelPrice">[]}} props */
 function Levels({ levels }) {
-  const lines = [...levels].sort((a, b) => b.price.amount - a.price.amount).map((one) => {
-    const { level, name, price, floor, ceiling, free, taken } = one;
-    const range = isMoving(one) && t("price-range", { floor: money(floor), ceiling: money(ceiling) });
-    const note = free === 0 && taken > 0 ? t("sale-sold-out") : range;
-    return html`<li key=${level}><span>${name}${note && html`<small class="soft">${note}</small>`}</span> <b class="figures">${money(price)}</b></li>`;
-  });
+  const lines = [...levels]
+    .sort((a, b) => b.price.amount - a.price.amount)
+    .map((one) => {
+      const { level, name, price, floor, ceiling, free, taken } = one;
+      const range = isMoving(one) && t("price-range", { floor: money(floor), ceiling: money(ceiling) });
+      const note = free === 0 && taken > 0 ? t("sale-sold-out") : range;
+      return html`<li key=${level}><span>${name}${note && html`<small class="soft">${note}</small>`}</span> <b class="figures">${money(price)}</b></li>`;
+    });
   return html`<ul class="levels">${lines}</ul>`;
 }
 
@@ -110,7 +124,9 @@ function Facts({ event }) {
   const isComing = event.status !== "cancelled" && !isOver(event, api.now());
   const calendar = isComing && hasDate && html`<a class="link" href="/event/${event.id}.ics">${t("add-to-calendar")}</a>`;
   const facts = {
-    performers: event.performers.length > 0 && event.performers.map(({ name }) => html`<a class="performer" href="/search?q=${encodeURIComponent(name)}">${name}</a>`),
+    performers:
+      event.performers.length > 0 &&
+      event.performers.map(({ name }) => html`<a class="performer" href="/search?q=${encodeURIComponent(name)}">${name}</a>`),
     doors: hasDate && time(entry.doors_open_at),
     starts: html`${startText(event)} ${calendar}`,
     ends: hasDate && event.ends_at && t("about-time", { time: time(event.ends_at) }),

@@ -16,7 +16,8 @@ export default function Home({ query }) {
   /** @type {ReturnType<typeof useGet<List<FullEvent>>>} */
   const { data, error, reload } = useGet(rowPath("popular"));
   if (!data && error) return html`<${Unreachable} error=${error} retry=${reload} />`;
-  if (!data) return html`<div class="band"></div><div class="filters"></div><div class="row"><div class="row-head"></div><${Cards} isRow /></div>`;
+  if (!data)
+    return html`<div class="band"></div><div class="filters"></div><div class="row"><div class="row-head"></div><${Cards} isRow /></div>`;
   const popular = data.data.filter(({ sale }) => sale && sale.available > 0);
   const lead = popular[0];
   return html`

@@ -50,7 +50,8 @@ function Own({ user, offer, params, query }) {
   const groups = byEvent(wallet.tickets ?? [], api.now());
   if (params.id) {
     const group = groups.find(({ tickets }) => tickets.some(({ id }) => id === params.id));
-    if (group) return html`<${Lazy} load=${() => import("./tickets/pass.js")} name="Passes" group=${group} first=${params.id} wallet=${wallet} />`;
+    if (group)
+      return html`<${Lazy} load=${() => import("./tickets/pass.js")} name="Passes" group=${group} first=${params.id} wallet=${wallet} />`;
     return html`<main id="main" tabindex="-1" class="page empty">
       ${(wallet.isFresh || wallet.error) && html`<h1>${t("no-such-ticket")}</h1><${Failure} error=${wallet.error} retry=${wallet.reload} />`}
       <p><a class="button" href="/tickets">${t("show-tickets")}</a></p>
@@ -87,7 +88,9 @@ function Status({ wallet: { tickets, error, reload, isComplete, worksOffline } }
 
 /** `Stalls, row 6, seat 14`. @param {Pick<Ticket, "seat" | "area">} ticket */
 export const placeOf = ({ seat, area }) =>
-  seat ? t("place-seat", { section: seat.section ?? "", row: seat.row ?? "", seat: seat.name ?? "" }) : (area?.area ?? t("general-admission"));
+  seat
+    ? t("place-seat", { section: seat.section ?? "", row: seat.row ?? "", seat: seat.name ?? "" })
+    : (area?.area ?? t("general-admission"));
 
 /** @param {Ticket} ticket */
 export const stateOf = ({ pending, state, offer, code }) =>

@@ -47,7 +47,8 @@ export function prices({ min, max, currency }, places) {
 }
 
 /** `free` counts only ordinary seats. */
-const NONE_FREE = "Nothing is left at the moment, except perhaps accessible seats. Once all other seats are sold, those that come back go to the waiting list first.";
+const NONE_FREE =
+  "Nothing is left at the moment, except perhaps accessible seats. Once all other seats are sold, those that come back go to the waiting list first.";
 const PAUSED = "It is your turn when it continues. If you have already entered on another device, you can enter here now.";
 
 /**
@@ -89,8 +90,15 @@ export function tell({ queue, terms, event, own, now }) {
   }
   if (!position) {
     const number = `a public random number (${terms.beacon})`;
-    const beacon = !terms.beacon ? "It takes place in a moment." : queue.beacon_late ? `It waits for ${number}, which is late.` : `It uses ${number} that nobody knows yet.`;
-    return { title: "You are in the queue", text: state === "joining" ? `${draw} It does not matter when you joined.` : `Now comes the draw. ${beacon}` };
+    const beacon = !terms.beacon
+      ? "It takes place in a moment."
+      : queue.beacon_late
+        ? `It waits for ${number}, which is late.`
+        : `It uses ${number} that nobody knows yet.`;
+    return {
+      title: "You are in the queue",
+      text: state === "joining" ? `${draw} It does not matter when you joined.` : `Now comes the draw. ${beacon}`,
+    };
   }
   const number = before(position, drawn) + 1;
   const ahead = Math.max(0, number - 1 - below);
@@ -101,5 +109,10 @@ export function tell({ queue, terms, event, own, now }) {
   if (state === "paused") stage = "The queue is paused. Nobody loses their place";
   else if (sale === "paused") stage = "Sales are paused. Nobody loses their place";
   else if (!isOn) stage = event.on_sale_at ? `Seats go on sale at ${time(event.on_sale_at)}` : "Seats are not on sale yet";
-  return { title: `You are number ${count(number)}`, text: `${chances(number)} ${stage}.`, share: below / number, wait: isOn ? wait : Infinity };
+  return {
+    title: `You are number ${count(number)}`,
+    text: `${chances(number)} ${stage}.`,
+    share: below / number,
+    wait: isOn ? wait : Infinity,
+  };
 }

@@ -73,7 +73,9 @@ async function start() {
       if (answer.object) return answer;
       const isLong = status === 429 && method === "POST" && after > 60;
       if (isLong || (status >= 400 && status < 500 && status !== 429)) {
-        const errors = answer.errors?.map((/** @type {{pointer: string, detail: string}} */ error) => `${error.pointer.replace(/\W/g, "")}: ${error.detail}.`).join(" ");
+        const errors = answer.errors
+          ?.map((/** @type {{pointer: string, detail: string}} */ error) => `${error.pointer.replace(/\W/g, "")}: ${error.detail}.`)
+          .join(" ");
         const text = isLong ? `Too many requests. Try again in ${duration(after)}.` : errors || answer.detail;
         throw Object.assign(new Error(text), { status, reason: answer.reason ?? answer.errors?.[0].code });
       }
@@ -138,11 +140,12 @@ async function start() {
       byAccount && hasAccount && { label: "Join with your account", prove: proveAccount },
       accepts("mail") && { label: "Send me a code", fields: ["email"], prove: byMail },
       accepts("work") && { prove: async () => [await work()] },
-      byAccount && !hasAccount && {
-        label: "Log in and join",
-        fields: ["email", "password"],
-        prove: async () => ["{}", await logIn("/session", { email, password: typed("password") })],
-      },
+      byAccount &&
+        !hasAccount && {
+          label: "Log in and join",
+          fields: ["email", "password"],
+          prove: async () => ["{}", await logIn("/session", { email, password: typed("password") })],
+        },
     ];
     return all.filter((one) => !!one);
   }
@@ -225,7 +228,8 @@ async function start() {
     const all = can === "join" && !own.pass ? ways() : [{}];
     const { label, hint, fields = [] } = all[way % all.length] ?? { hint: "You need an invitation. Open the link in it." };
     if (can === "enter" && asksEmail) fields.push("email");
-    for (const field of /** @type {Field[]} */ (["email", "password", "code"])) $(field).disabled = $(`for-${field}`).hidden = !fields.includes(field);
+    for (const field of /** @type {Field[]} */ (["email", "password", "code"]))
+      $(field).disabled = $(`for-${field}`).hidden = !fields.includes(field);
     $("title").textContent = title;
     $("text").textContent = `${text} ${hint ?? (can === "enter" && own.email ? `You enter as ${own.email}.` : "")}`;
     $("other").hidden = all.length < 2 && !isMailed;
@@ -234,7 +238,9 @@ async function start() {
     $("share").value = share ?? 0;
     $("form").hidden = !can || !all.length;
     $("go").disabled = isBusy;
-    $("go").textContent = isBusy ? "One moment ..." : (label ?? { join: "Join the queue", enter: "Enter and choose seats", choose: "Choose seats" }[can ?? "join"]);
+    $("go").textContent = isBusy
+      ? "One moment ..."
+      : (label ?? { join: "Join the queue", enter: "Enter and choose seats", choose: "Choose seats" }[can ?? "join"]);
     $("waitlist").hidden = queue.free > 0 || queue.sale !== "on_sale";
     $("free").textContent = count(queue.free);
     $("price").textContent = prices(queue.price, event.prices[0]?.decimals ?? 2);
@@ -305,7 +311,15 @@ async function start() {
   $("band").style = `background: ${event.colors.ground}; color: ${event.colors.text}`;
   const { name, city } = event.venue;
   /** @type {Intl.DateTimeFormatOptions} */
-  const day = { weekday: "long", day: "numeric", month: "long", year: "numeric", hour: "2-digit", minute: "2-digit", timeZone: event.time_zone };
+  const day = {
+    weekday: "long",
+    day: "numeric",
+    month: "long",
+    year: "numeric",
+    hour: "2-digit",
+    minute: "2-digit",
+    timeZone: event.time_zone,
+  };
   const start = event.date_unknown ? "Postponed" : new Date(event.starts_at).toLocaleString("en-GB", day);
   $("when").textContent = [start, name, city].filter(Boolean).join(", ");
   // A link from an e-mail or a partner has a proof of identity behind the #, which is not sent to servers. The person must confirm it, because

@@ -61,7 +61,9 @@ function Incidents({ event, incidents }) {
   const link = (/** @type {string} */ order, /** @type {number} */ at) =>
     html`<a class="link" href="/console/e/${event}/orders/${order}">${t("c-open-order", { number: at + 1 })}</a>`;
   return kinds.map(
-    (kind) => html`<p class="notice error actions">
+    (
+      kind,
+    ) => html`<p class="notice error actions">
     ${t(`c-incident-${kind}`, { count: incidents[kind].count })} ${incidents[kind].orders.slice(0, 10).map(link)}
   </p>`,
   );

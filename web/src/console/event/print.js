@@ -32,7 +32,9 @@ export async function printTickets(event, order) {
     ? t("c-no-date")
     : `${longDate(event.starts_at, zone)}. ${t("c-doors")} ${timeOf(event.entry.doors_open_at, zone)}`;
   const tickets = data.map(
-    (ticket) => html`<article>
+    (
+      ticket,
+    ) => html`<article>
     <div>
       <h2>${event.name}</h2>
       <p>${when}<br />${venueText(event.venue)}</p>

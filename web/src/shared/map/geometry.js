@@ -130,7 +130,12 @@ export function inside(hull, x, y) {
 
 /** @param {[number, number][]} points @returns {Box} */
 export const boxOf = (points) =>
-  points.reduce((box, [x, y]) => union([box, { x0: x, y0: y, x1: x, y1: y }]), { x0: Infinity, y0: Infinity, x1: -Infinity, y1: -Infinity });
+  points.reduce((box, [x, y]) => union([box, { x0: x, y0: y, x1: x, y1: y }]), {
+    x0: Infinity,
+    y0: Infinity,
+    x1: -Infinity,
+    y1: -Infinity,
+  });
 
 /** @param {{x: number, y: number, width: number, height: number}} shape @returns {Box} */
 export const boxAround = ({ x, y, width, height }) => ({ x0: x - width / 2, x1: x + width / 2, y0: y - height / 2, y1: y + height / 2 });

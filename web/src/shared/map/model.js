@@ -138,7 +138,15 @@ export class SeatModel {
       share = Math.min(share, Math.max((dx - this.pitch) / half, (dy - this.pitch) / tall));
     }
     share = Math.max(share, (this.pitch * 0.5) / tall);
-    return { name: area.name, capacity: area.capacity, level: area.level, x: area.x, y: area.y, width: half * 2 * share, height: tall * 2 * share };
+    return {
+      name: area.name,
+      capacity: area.capacity,
+      level: area.level,
+      x: area.x,
+      y: area.y,
+      width: half * 2 * share,
+      height: tall * 2 * share,
+    };
   }
 
   /**

@@ -5,11 +5,19 @@ import { BLOCKED, FREE, HELD, SOLD } from "./state.js";
 /** The map's colours. `ramp` has those of the prices, from cheap to expensive. */
 export const INKS = {
   light: {
-    paper: "#ffffff", wash: "#f3f1ec", taken: "#bdb8ad", text: "#15130f", soft: "#6b665c",
+    paper: "#ffffff",
+    wash: "#f3f1ec",
+    taken: "#bdb8ad",
+    text: "#15130f",
+    soft: "#6b665c",
     ramp: ["#0aa4b1", "#2b80a8", "#7e41ee", "#8b20aa", "#a0145a", "#742119"],
   },
   dark: {
-    paper: "#12110f", wash: "#1d1b18", taken: "#4a463f", text: "#f5f2ea", soft: "#a8a296",
+    paper: "#12110f",
+    wash: "#1d1b18",
+    taken: "#4a463f",
+    text: "#f5f2ea",
+    soft: "#a8a296",
     ramp: ["#5048e3", "#805a96", "#b574fe", "#f968ab", "#ffaa8d", "#e5e10b"],
   },
 };

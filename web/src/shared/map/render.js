@@ -105,7 +105,13 @@ export class SeatMap {
     ctx.strokeStyle = this.look.ink.text;
     ctx.lineWidth = 1.25;
     ctx.beginPath();
-    for (const [dx, dy] of [[-half, -front], [half, -front], [half - inset, front], [inset - half, front]]) ctx.lineTo(x + dx, y + dy);
+    for (const [dx, dy] of [
+      [-half, -front],
+      [half, -front],
+      [half - inset, front],
+      [inset - half, front],
+    ])
+      ctx.lineTo(x + dx, y + dy);
     ctx.closePath();
     ctx.stroke();
     const size = Math.min(15, tall * 1.3, half * 0.4);
@@ -215,7 +221,12 @@ export class SeatMap {
       if (!this.sees(box)) continue;
       const text = `${name}, ${this.labels.section(index).text}`;
       const [width, height] = [(this.measure(text, 12) + 8) / view.scale, 16 / view.scale];
-      const spots = [[cx, box.y1 + height / 2], [cx, box.y0 - height / 2], [box.x0 - width / 2, cy], [box.x1 + width / 2, cy]];
+      const spots = [
+        [cx, box.y1 + height / 2],
+        [cx, box.y0 - height / 2],
+        [box.x0 - width / 2, cy],
+        [box.x1 + width / 2, cy],
+      ];
       const spot = spots
         .map(([x, y]) => boxAround({ x, y, width, height }))
         .filter((one) => one.x0 >= screen.x0 && one.x1 <= screen.x1 && !taken.some((other) => meets(one, other)))

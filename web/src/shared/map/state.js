@@ -6,7 +6,14 @@ export const SOLD = 2;
 export const BLOCKED = 3;
 
 const STATE_NUMBERS = /** @type {Record<string, number>} */ ({
-  free: FREE, available: FREE, held: HELD, pinned: HELD, paying: HELD, sold: SOLD, blocked: BLOCKED, killed: BLOCKED,
+  free: FREE,
+  available: FREE,
+  held: HELD,
+  pinned: HELD,
+  paying: HELD,
+  sold: SOLD,
+  blocked: BLOCKED,
+  killed: BLOCKED,
 });
 
 /**

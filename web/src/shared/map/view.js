@@ -69,11 +69,7 @@ export class View {
    */
   target(box, margin) {
     const scale = Math.min(this.scaleFor(box, margin), this.maxScale);
-    return {
-      scale,
-      x: this.width / 2 - ((box.x0 + box.x1) / 2) * scale,
-      y: this.height / 2 - ((box.y0 + box.y1) / 2) * scale,
-    };
+    return { scale, x: this.width / 2 - ((box.x0 + box.x1) / 2) * scale, y: this.height / 2 - ((box.y0 + box.y1) / 2) * scale };
   }
 
   /** @param {number} dx @param {number} dy */

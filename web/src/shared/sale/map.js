@@ -90,7 +90,8 @@ function HoverCard({ sale, hit, x, y, width }) {
     lines = [placesText([model.place(hit.seat)]), `${section}, ${seatText(sale, hit.seat)}`];
   } else if (hit.kind === "section") {
     const [level, count] = [sale.cheapestInSection(hit.section), sale.seats.free[hit.section]];
-    const price = level < 0 ? t("sale-sold-out") : t("free-from", { count, amount: prices.of(level).amount, price: money(prices.of(level)) });
+    const price =
+      level < 0 ? t("sale-sold-out") : t("free-from", { count, amount: prices.of(level).amount, price: money(prices.of(level)) });
     lines = [sectionText(model.sections[hit.section].name), price];
   } else return null;
   const style = { left: `${x}px`, top: `${y}px`, translate: `${-100 * (x / width)}% ${y < 90 ? "28px" : "calc(-100% - 24px)"}` };

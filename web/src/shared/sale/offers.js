@@ -137,6 +137,13 @@ export function keepPositions(shown, find, isGood) {
   const kept = shown.filter(isGood);
   if (kept.length === OFFERS_MAX) return kept;
   const spare = find().filter(({ seats }) => !kept.some((offer) => offer.seats.some((seat) => seats.includes(seat))));
-  const replace = (/** @type {Offer} */ lost) => spare.splice(Math.max(0, spare.findIndex(({ level }) => level === lost.level)), 1);
+  const replace = (/** @type {Offer} */ lost) =>
+    spare.splice(
+      Math.max(
+        0,
+        spare.findIndex(({ level }) => level === lost.level),
+      ),
+      1,
+    );
   return [...shown.flatMap((offer) => (kept.includes(offer) ? [offer] : replace(offer))), ...spare].slice(0, OFFERS_MAX);
 }

@@ -35,7 +35,10 @@ export function rowsOf(places) {
 }
 
 /** `Row 6, seats 14 and 15`. @param {Place[]} places */
-export const placesText = (places) => rowsOf(places).map(({ text }) => text).join("; ");
+export const placesText = (places) =>
+  rowsOf(places)
+    .map(({ text }) => text)
+    .join("; ");
 
 /** @param {import("./checkout.js").Notice} notice */
 export const noticeText = (notice) => ("id" in notice ? t(notice.id, notice.args) : messageOf(notice.error));

@@ -93,7 +93,11 @@ export class Sale {
     const refusal = await (best ? this.selection.holdBest(best) : this.selection.holdChosen(this.total()));
     /** @type {Schema<"SeatConflict">[] | undefined} */
     const conflicts = refusal?.problem.conflicts;
-    if (conflicts) this.after(conflicts.map(({ index }) => index), {});
+    if (conflicts)
+      this.after(
+        conflicts.map(({ index }) => index),
+        {},
+      );
     if (refusal?.code === "price_changed") {
       // If this fails, the next hold is refused again: it never costs more than the total that was shown.
       /** @type {Schema<"SeatMap"> | null} */

@@ -12,7 +12,8 @@ export const FormPage = ({ title, lead, children }) =>
 export const NameField = (props) => html`<${Field} label=${t("field-name")} name="name" autocomplete="name" maxlength="120" ...${props} />`;
 
 /** @param {{label?: string}} props */
-export const EmailField = ({ label = t("field-email") }) => html`<${Field} label=${label} name="email" type="email" autocomplete="email" maxlength="254" />`;
+export const EmailField = ({ label = t("field-email") }) =>
+  html`<${Field} label=${label} name="email" type="email" autocomplete="email" maxlength="254" />`;
 
 /** @param {{label?: string}} props */
 export const NewPasswordField = ({ label = t("new-password") }) =>

@@ -21,8 +21,16 @@ import { EmailField, FormPage, NameField, NewPasswordField } from "./fields.js";
 /** @type {Record<string, Link>} */
 const LINKS = {
   forgot: { fields: [EmailField], send: ({ email }) => session.askReset(email) },
-  reset: { fields: [NewPasswordField], next: "/login", send: ({ password }, token) => endsSessions("/user/password/reset/confirm", { token, password }) },
-  undo: { fields: [NewPasswordField], next: "/login", send: ({ password }, token) => endsSessions("/user/email/undo", { token, password }) },
+  reset: {
+    fields: [NewPasswordField],
+    next: "/login",
+    send: ({ password }, token) => endsSessions("/user/password/reset/confirm", { token, password }),
+  },
+  undo: {
+    fields: [NewPasswordField],
+    next: "/login",
+    send: ({ password }, token) => endsSessions("/user/email/undo", { token, password }),
+  },
   email: {
     fields: [],
     needsAccount: true,
@@ -33,8 +41,19 @@ const LINKS = {
     },
   },
   guest: { fields: [], send: async (_, token) => (await session.openGuest(token), navigate("/tickets")) },
-  keep: { fields: [NewPasswordField], token: "guest", next: "/login", send: ({ password }, token) => endsSessions("/user/guest/claim", { token, password }) },
-  join: { fields: [], token: "guest", needsAccount: true, next: "/tickets", send: (_, token) => api.post("/user/guest/hand-over", { token }) },
+  keep: {
+    fields: [NewPasswordField],
+    token: "guest",
+    next: "/login",
+    send: ({ password }, token) => endsSessions("/user/guest/claim", { token, password }),
+  },
+  join: {
+    fields: [],
+    token: "guest",
+    needsAccount: true,
+    next: "/tickets",
+    send: (_, token) => api.post("/user/guest/hand-over", { token }),
+  },
   claim: {
     fields: [NameField, EmailField, NewPasswordField],
     send: async ({ name, email, password }, token) => {
@@ -62,11 +81,13 @@ export function LinkPage({ kind }) {
   const [waitlist] = useState(() => kind === "email" && ownPage(localStorage.getItem(AFTER_CONFIRMING)));
   const title = t(`${kind}-title`);
   useTitle(title);
-  const page = (/** @type {string} */ lead, /** @type {unknown} */ content) => html`<${FormPage} title=${title} lead=${lead}>${content}<//>`;
+  const page = (/** @type {string} */ lead, /** @type {unknown} */ content) =>
+    html`<${FormPage} title=${title} lead=${lead}>${content}<//>`;
   const button = (/** @type {string} */ href, /** @type {string} */ label) => html`<a class="button" href=${href}>${label}</a>`;
 
   if (state === "done" && waitlist) return page(t("email-done"), button(waitlist, t("back-to-waitlist")));
-  if (state === "done") return page(t(`${kind}-done`), button(next ?? "/", t(next ? (next === "/login" ? "log-in" : "show-tickets") : "all-events")));
+  if (state === "done")
+    return page(t(`${kind}-done`), button(next ?? "/", t(next ? (next === "/login" ? "log-in" : "show-tickets") : "all-events")));
   if (state === "over") {
     const renewal = { email: "/account", claim: "" }[kind] ?? "/account#forgot";
     return page(t("error-link_over"), renewal && button(renewal, t("ask-new-link")));

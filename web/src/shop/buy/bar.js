@@ -16,7 +16,11 @@ export function useSale(event) {
   const [state, setState] = useState(/** @type {{sale?: Sale, error?: unknown}} */ ({}));
   const redraw = useRedraw();
   const load = () => {
-    if (event) Sale.load(api, event).then((sale) => setState({ sale }), (error) => setState({ error }));
+    if (event)
+      Sale.load(api, event).then(
+        (sale) => setState({ sale }),
+        (error) => setState({ error }),
+      );
   };
   useLayoutEffect(load, [event?.id]);
   const { sale } = state;

@@ -37,7 +37,9 @@ export function StripeCard({ publishableKey, total, onReady }) {
   const load = async () => {
     if (!node.current) return;
     setState({});
-    const form = await CardForm.mount(node.current, { key: publishableKey, total, locale: language === "de" ? "de" : "en" }).catch(() => {});
+    const form = await CardForm.mount(node.current, { key: publishableKey, total, locale: language === "de" ? "de" : "en" }).catch(
+      () => {},
+    );
     setState(form ? { form } : { hasFailed: true });
     if (form) onReady({ getToken: (isRetry) => tokenOf(form, isRetry) });
   };

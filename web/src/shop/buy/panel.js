@@ -16,7 +16,10 @@ import { noticeText, numbersText, placesText, sectionText, Stepper } from "../..
 export function useOffers(sale, wish) {
   const shown = useMemo(() => ({ offers: /** @type {Offer[]} */ ([]) }), [wish]);
   return useMemo(() => {
-    const { model, seats: { states } } = sale;
+    const {
+      model,
+      seats: { states },
+    } = sale;
     const amounts = sale.amounts();
     const isGood = (/** @type {Offer} */ { seats, level }) =>
       amounts[level] <= wish.maxPrice && seats.every((seat) => states[seat] === FREE) && !orphans(model, states, new Set(seats)).length;
@@ -27,7 +30,9 @@ export function useOffers(sale, wish) {
 /** @param {{sale: Sale, wish: Wish, setWish: (wish: Wish) => void, isSoldOut: boolean}} props */
 export function Filters({ sale, wish, setWish, isSoldOut }) {
   const id = useId();
-  const prices = usePriceList(sale).map(({ price }) => price).slice(0, -1);
+  const prices = usePriceList(sale)
+    .map(({ price }) => price)
+    .slice(0, -1);
   const hasSpaces = useMemo(() => sale.model.kind.includes(1), [sale]);
   // A dynamic price may have moved away from the limit that the user chose.
   const isListed = wish.maxPrice === Infinity || prices.some(({ amount }) => amount === wish.maxPrice);

@@ -45,13 +45,19 @@ function Correction({ level: { name, price }, change }) {
 
 /** All changes of a level, oldest first. After a change, only the last page is read again. @param {string} event @param {Schema<"LevelPrice">} level */
 function useChanges(event, { level, version }) {
-  const [read, setRead] = useState({ full: /** @type {Schema<"PriceChange">[]} */ ([]), last: /** @type {Schema<"PriceChange">[]} */ ([]), cursor: "" });
+  const [read, setRead] = useState({
+    full: /** @type {Schema<"PriceChange">[]} */ ([]),
+    last: /** @type {Schema<"PriceChange">[]} */ ([]),
+    cursor: "",
+  });
   const { error, run } = useAction();
   const load = () =>
     run(async () => {
-      for (let { full, cursor } = read; ; ) {
+      for (let { full, cursor } = read; ;) {
         /** @type {List<Schema<"PriceChange">>} */
-        const page = await api.get(`/event/${event}/price/history?level=${level}&limit=100${cursor && `&cursor=${encodeURIComponent(cursor)}`}`);
+        const page = await api.get(
+          `/event/${event}/price/history?level=${level}&limit=100${cursor && `&cursor=${encodeURIComponent(cursor)}`}`,
+        );
         if (!page.next_cursor) return setRead({ full, last: page.data, cursor });
         [full, cursor] = [[...full, ...page.data], page.next_cursor];
       }
@@ -75,7 +81,9 @@ function Chart({ event, level }) {
   const x = (/** @type {string} */ at) => 5 + Math.min(1, (Date.parse(at) - since) / Math.max(1, now - since)) * 95;
   const y = (/** @type {number} */ amount) => 100 - ((amount - low) / (high - low)) * 100;
   const line = `M0 ${y(first)}${changes.map(({ at, to }) => `H${x(at)}V${y(to)}`).join("")}H100V${y(price.amount)}`;
-  const summary = changes[0] ? t("price-since", { count: changes.length, date: shortDate(since), first: money({ ...price, amount: first }) }) : t("price-unmoved");
+  const summary = changes[0]
+    ? t("price-since", { count: changes.length, date: shortDate(since), first: money({ ...price, amount: first }) })
+    : t("price-unmoved");
   return html`<figure class="chart">
     <p class="hint">${t("price-ceiling", { price: money(ceiling) })}</p>
     <div class="plot">

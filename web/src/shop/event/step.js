@@ -34,7 +34,8 @@ export function NextStep({ event, children: prices }) {
       ${mustQueue && queue} ${prices}`;
   }
   if (state !== "on_sale") return html`<h2>${note?.text}</h2><p>${t(`next-${state}`)}</p>${mustQueue && queue} ${prices}`;
-  if (sale?.seats === 0 && !mustQueue) return html`<${Lazy} key="areas" load=${() => import("../buy/areas.js")} name="Areas" event=${event} />`;
+  if (sale?.seats === 0 && !mustQueue)
+    return html`<${Lazy} key="areas" load=${() => import("../buy/areas.js")} name="Areas" event=${event} />`;
   if (sale?.available === 0) {
     return html`<h2>${note?.text}</h2><${Lazy} key="waitlist" load=${() => import("../buy/waitlist.js")} name="Waitlist" event=${event} />${prices}`;
   }

@@ -51,7 +51,10 @@ export function Actions({ ticket, wallet }) {
   const dialogs = {
     transfer: (key) => {
       if (session.user?.role === "guest") return html`<${AccountOffer} why=${t("transfer-needs-account")} />`;
-      const send = async (/** @type {Record<string, string>} */ { to }) => (await api.post(`${path}/transfer`, { to }, { key: key + encodeURIComponent(to).slice(0, 200) }), changed(t("offered", { to })));
+      const send = async (/** @type {Record<string, string>} */ { to }) => (
+        await api.post(`${path}/transfer`, { to }, { key: key + encodeURIComponent(to).slice(0, 200) }),
+        changed(t("offered", { to }))
+      );
       return html`<p>${t("about-transfer", { place: placeOf(ticket) })}</p>
         <${Form} submit=${t("send-ticket")} send=${send}><${Field} label=${t("friend-email")} name="to" type="email" maxlength="254" autocomplete="off" /><//>`;
     },

@@ -41,7 +41,8 @@ export function useTickets(user) {
     return () => removeEventListener("online", reload);
   }, []);
   const { tickets = [] } = state;
-  const isChanging = !state.isComplete || tickets.some(({ pending }) => pending) || (awaited && awaited.until > Date.now() && !awaited.isDone(tickets));
+  const isChanging =
+    !state.isComplete || tickets.some(({ pending }) => pending) || (awaited && awaited.until > Date.now() && !awaited.isDone(tickets));
   useInterval(() => void (document.hidden || reload()), isChanging && !state.error ? SOON : LATER);
 
   /** A change reaches the list a moment after it was made. @param {(tickets: Ticket[]) => boolean} isDone */

@@ -56,7 +56,9 @@ export const isOwned = ({ state }) => state !== "void" && state !== "transferred
 export function byEvent(tickets, now) {
   /** @type {Map<string, Group>} */
   const groups = new Map();
-  const inOrder = [...tickets].sort((a, b) => Number(isOwned(b)) - Number(isOwned(a)) || (a.seat?.index ?? 0) - (b.seat?.index ?? 0) || a.id.localeCompare(b.id));
+  const inOrder = [...tickets].sort(
+    (a, b) => Number(isOwned(b)) - Number(isOwned(a)) || (a.seat?.index ?? 0) - (b.seat?.index ?? 0) || a.id.localeCompare(b.id),
+  );
   for (const ticket of inOrder) {
     const { event, event_summary: summary } = ticket;
     const group = groups.get(event.id) ?? { event, summary, tickets: [], isPast: isOver(event, now) };
@@ -76,4 +78,5 @@ export function refundOf({ price, state, event: { refunds } }, now) {
 }
 
 /** @param {Ticket} ticket @param {number} now */
-export const mayTransfer = ({ state, event: { entry } }, now) => state === "issued" && entry.transfer && !(Date.parse(entry.transfer_until ?? "") <= now);
+export const mayTransfer = ({ state, event: { entry } }, now) =>
+  state === "issued" && entry.transfer && !(Date.parse(entry.transfer_until ?? "") <= now);
