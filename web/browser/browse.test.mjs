@@ -29,6 +29,7 @@ scenario("a fan finds an event with the keyboard, and sees its price move", asyn
   await page.keyboard.press("ArrowDown");
   await assertAccessible(page);
   await page.keyboard.press("Enter");
+  await page.locator(".results-head").waitFor();
   await page.locator(".card", { hasText: name }).press("Enter");
   await page.getByText("It stays between €85 and €99").waitFor();
   assert.equal(await page.title(), `${name} – boxoffice`);
