@@ -1,4 +1,4 @@
-// What a gate decides without a node, by the rules of ledger/src/seats/scan.rs, and the search in the door list. Pure functions.
+// What a gate decides without a node, by the rules of ledger/src/seats/tickets/scan.rs, and the search in the door list. Pure functions.
 
 import { isoDay, timeOf } from "../shared/format.js";
 

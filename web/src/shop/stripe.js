@@ -13,7 +13,7 @@ const LOAD_MS = 20_000;
  */
 
 /**
- * An amount in Stripe's unit, which is not that of ISO 4217 for three currencies. See `node/src/payment/stripe/amounts.rs`.
+ * An amount in Stripe's unit, which is not that of ISO 4217 for three currencies. See `node/src/payments/stripe/amounts.rs`.
  * @param {Total} total
  */
 const stripeAmount = ({ amount, currency }) =>

@@ -25,7 +25,7 @@ import { layoutOf } from "./rows.js";
  * @property {Schema<"PricePolicy">} [tuned] the policy of a running sale, whose curve and steps stay
  */
 
-/** Ground, shape and text, as in api/src/palette.rs. The preview needs them before anything is saved. */
+/** Ground, shape and text, as in api/src/pages/palette.rs. The preview needs them before anything is saved. */
 export const PALETTES = /** @type {Record<string, string>} */ ({
   vermilion: "#ef4d26 #f7ede2 #1b1b1e",
   petrol: "#0b3c49 #f0c808 #fff1d0",

@@ -1,4 +1,4 @@
-// Finds good seats for a party, and applies the seat rules of `ledger/src/seats/rules.rs` before the server does. Pure functions.
+// Finds good seats for a party, and applies the seat rules of `ledger/src/seats/booking/rules.rs` before the server does. Pure functions.
 
 import { FREE } from "../map/state.js";
 
