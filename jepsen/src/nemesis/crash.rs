@@ -8,15 +8,15 @@ use super::Nemesis;
 const OFTEN: [&str; 4] = ["log.before_write", "log.after_write", "log.after_sync", "snapshot.before_rename"];
 /// Crash points that only payments reach.
 const PAYING: [&str; 9] = [
-    "saga.after_pay_begin",
-    "saga.after_authorize",
-    "saga.after_unknown",
-    "saga.after_settle",
-    "saga.after_tell",
-    "saga.after_capture",
-    "saga.after_void",
-    "saga.after_refund_begin",
-    "saga.after_refund_sent",
+    "payment.after_pay_begin",
+    "payment.after_authorize",
+    "payment.after_unknown",
+    "payment.after_settle",
+    "payment.after_record",
+    "payment.after_capture",
+    "payment.after_void",
+    "payment.after_refund_begin",
+    "payment.after_refund_sent",
 ];
 /// The timeout until a node reaches a crash point.
 const TIMEOUT: Duration = Duration::from_secs(6);

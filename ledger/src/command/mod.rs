@@ -18,7 +18,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 pub use events::{Event, EventStatus, EventViews, Organiser, Palette, SaleSummary};
-pub use payments::{MoneyCommand, RefundPolicy, RefundWho};
+pub use payments::{PaymentCommand, RefundPolicy, RefundWho};
 pub use venues::{Performer, Venue};
 
 use crate::ids::{PlanHash, UserId};

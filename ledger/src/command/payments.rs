@@ -85,7 +85,7 @@ impl RefundPolicy {
 
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 #[cbor(flat)]
-pub enum MoneyCommand {
+pub enum PaymentCommand {
     /// The provider knows the attempt, and may be waiting for the buyer. If the attempt has failed already, it must be cancelled there.
     #[n(0)]
     Note {
@@ -264,7 +264,7 @@ pub enum MoneyCommand {
     },
 }
 
-impl MoneyCommand {
+impl PaymentCommand {
     pub fn event(&self) -> EventId {
         match self {
             Self::Note { event, .. }

@@ -1,6 +1,6 @@
 //! Commands of an event group.
 
-use super::{ArchiveCommand, Audited, BlobChunk, BlockAction, Choice, HoldBounds, MoneyCommand, QueueCommand, SaleAction, SaleTerms};
+use super::{ArchiveCommand, Audited, BlobChunk, BlockAction, Choice, HoldBounds, PaymentCommand, QueueCommand, SaleAction, SaleTerms};
 use crate::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, Request, TicketId, UserId};
 use crate::level::Level;
 use crate::model::orders::Actor;
@@ -162,7 +162,7 @@ pub enum SeatCommand {
     },
     /// Payments, refunds and disputes.
     #[n(11)]
-    Money(#[n(0)] MoneyCommand),
+    Payment(#[n(0)] PaymentCommand),
     /// Refund tickets at full price, or under the refund policy when their owner asks. The refund has the id of the request.
     #[n(12)]
     Void {

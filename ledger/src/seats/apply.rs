@@ -14,7 +14,7 @@ use super::transaction::Transaction;
 use super::validate::{self, malformed};
 use super::{SeatLedger, archive, hashes};
 use crate::codec::{self, CodecError};
-use crate::command::{MoneyCommand, SaleTerms, SeatCommand};
+use crate::command::{PaymentCommand, SaleTerms, SeatCommand};
 use crate::digest::Digest;
 use crate::ids::{EventId, OrderId, PlanHash, RefundId, Slot};
 use crate::level::Level;
@@ -164,7 +164,7 @@ fn write_of(command: &SeatCommand, slot: Slot) -> Option<Write> {
         | SeatCommand::SetCapacity { request, .. }
         | SeatCommand::SetTypes { request, .. }
         | SeatCommand::SetPolicy { request, .. } => Some(request.changes(slot)),
-        SeatCommand::Money(command) => command.request().map(|request| request.changes(slot)),
+        SeatCommand::Payment(command) => command.request().map(|request| request.changes(slot)),
         SeatCommand::Queue(command) => command.request().map(|request| request.changes(slot)),
         SeatCommand::Audited(audited) => write_of(&audited.command, slot),
         // These recognise a repeat by the state that the first one left.
@@ -272,7 +272,7 @@ impl SeatLedger {
             | SeatCommand::PayFail { .. }
             | SeatCommand::PayUnknown { .. }
             | SeatCommand::Captured { .. }
-            | SeatCommand::Money(_)
+            | SeatCommand::Payment(_)
             | SeatCommand::Void { .. }
             | SeatCommand::Block { .. }
             | SeatCommand::Ticket { .. }
@@ -426,7 +426,7 @@ fn run(tx: &mut Transaction<'_>, command: &SeatCommand) -> Decision {
             until: None,
             step: 0,
         })),
-        SeatCommand::Money(command) => run_money(tx, command),
+        SeatCommand::Payment(command) => run_payment(tx, command),
         SeatCommand::Block { seats, action, .. } => new(tx.block(seats, *action)),
         #[cfg(debug_assertions)]
         SeatCommand::Next(next) => new(next.run(tx)),
@@ -449,32 +449,34 @@ fn run(tx: &mut Transaction<'_>, command: &SeatCommand) -> Decision {
 }
 
 /// Runs a command about money.
-fn run_money(tx: &mut Transaction<'_>, command: &MoneyCommand) -> Decision {
+fn run_payment(tx: &mut Transaction<'_>, command: &PaymentCommand) -> Decision {
     match command {
-        MoneyCommand::Note { order, attempt, reference, action, bank_time_ms, .. } => {
+        PaymentCommand::Note { order, attempt, reference, action, bank_time_ms, .. } => {
             tx.record_reference(*order, *attempt, reference, action.as_deref().map(|url| (url, Millis(*bank_time_ms))))
         }
-        MoneyCommand::Voided { order, attempt, .. } => tx.mark_voided(*order, *attempt),
-        MoneyCommand::CaptureFailed { order, attempt, code, .. } => tx.mark_capture_failed(*order, *attempt, code),
-        MoneyCommand::Refund { order, refund, tickets, amount, actor, reason, block, until, step, .. } => new(tx.refund(&RefundRequest {
-            order: *order,
-            refund: *refund,
-            tickets,
-            amount: *amount,
-            actor: *actor,
-            reason,
-            block: *block,
-            until: *until,
-            step: *step,
-        })),
-        MoneyCommand::RefundsReported { order, refunds, organiser, .. } => tx.record_refunds(*order, refunds, *organiser),
-        MoneyCommand::RefundRefused { order, refund, amount, code, organiser, .. } => {
+        PaymentCommand::Voided { order, attempt, .. } => tx.mark_voided(*order, *attempt),
+        PaymentCommand::CaptureFailed { order, attempt, code, .. } => tx.mark_capture_failed(*order, *attempt, code),
+        PaymentCommand::Refund { order, refund, tickets, amount, actor, reason, block, until, step, .. } => {
+            new(tx.refund(&RefundRequest {
+                order: *order,
+                refund: *refund,
+                tickets,
+                amount: *amount,
+                actor: *actor,
+                reason,
+                block: *block,
+                until: *until,
+                step: *step,
+            }))
+        }
+        PaymentCommand::RefundsReported { order, refunds, organiser, .. } => tx.record_refunds(*order, refunds, *organiser),
+        PaymentCommand::RefundRefused { order, refund, amount, code, organiser, .. } => {
             tx.record_refusal(*order, *refund, *amount, code, *organiser)
         }
-        MoneyCommand::PaidElsewhere { order, refund, staff, reason, .. } => new(tx.paid_elsewhere(*order, *refund, *staff, reason)),
-        MoneyCommand::SellInPerson { hold, order, buyer, sale, .. } => new(tx.sell_in_person(*hold, *order, *buyer, *sale)),
-        MoneyCommand::RefundNext { limit, step, .. } => new(tx.refund_next(*limit, *step)),
-        MoneyCommand::Dispute { order, dispute, state, amount, organiser, .. } => {
+        PaymentCommand::PaidElsewhere { order, refund, staff, reason, .. } => new(tx.paid_elsewhere(*order, *refund, *staff, reason)),
+        PaymentCommand::SellInPerson { hold, order, buyer, sale, .. } => new(tx.sell_in_person(*hold, *order, *buyer, *sale)),
+        PaymentCommand::RefundNext { limit, step, .. } => new(tx.refund_next(*limit, *step)),
+        PaymentCommand::Dispute { order, dispute, state, amount, organiser, .. } => {
             tx.record_dispute(*order, dispute, *state, *amount, *organiser)
         }
     }

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use super::SeatLedger;
 use crate::audit::{Audit, AuditAction};
-use crate::command::{Audited, MoneyCommand, QueueCommand, SeatCommand};
+use crate::command::{Audited, PaymentCommand, QueueCommand, SeatCommand};
 use crate::ids::{EventId, text};
 use crate::model::change::Change;
 use crate::model::orders::{Tender, order_of};
@@ -61,7 +61,7 @@ fn audit_details(command: &SeatCommand, outcome: &SeatOutcome) -> Option<Details
             let price = price.map(|price| format!(" at {price}")).unwrap_or_default();
             (AuditAction::PricePolicyChanged, text(*event), format!("level {}: {}{price}: {reason}", level.0, policy.into_str()))
         }
-        SeatCommand::Money(command) => money_details(command, outcome)?,
+        SeatCommand::Payment(command) => payment_details(command, outcome)?,
         SeatCommand::Ticket { event, action, .. } => ticket_details(*event, action)?,
         SeatCommand::Queue(command) => (AuditAction::QueueChanged, text(command.event()), queue_detail(command)?),
         SeatCommand::PlanChunk(_)
@@ -87,22 +87,22 @@ fn audit_details(command: &SeatCommand, outcome: &SeatOutcome) -> Option<Details
     })
 }
 
-fn money_details(command: &MoneyCommand, outcome: &SeatOutcome) -> Option<Details> {
+fn payment_details(command: &PaymentCommand, outcome: &SeatOutcome) -> Option<Details> {
     Some(match command {
-        MoneyCommand::Refund { order, tickets, reason, .. } => {
+        PaymentCommand::Refund { order, tickets, reason, .. } => {
             (AuditAction::OrderRefunded, text(*order), describe_refund(outcome, tickets.len(), reason))
         }
-        MoneyCommand::PaidElsewhere { order, reason, .. } => {
+        PaymentCommand::PaidElsewhere { order, reason, .. } => {
             (AuditAction::OrderRefunded, text(*order), format!("failed refunds paid in another way: {reason}"))
         }
-        MoneyCommand::SellInPerson { order, sale, .. } => (AuditAction::SoldInPerson, text(*order), describe_sale(outcome, sale.tender)),
-        MoneyCommand::Note { .. }
-        | MoneyCommand::Voided { .. }
-        | MoneyCommand::CaptureFailed { .. }
-        | MoneyCommand::RefundsReported { .. }
-        | MoneyCommand::RefundRefused { .. }
-        | MoneyCommand::RefundNext { .. }
-        | MoneyCommand::Dispute { .. } => return None,
+        PaymentCommand::SellInPerson { order, sale, .. } => (AuditAction::SoldInPerson, text(*order), describe_sale(outcome, sale.tender)),
+        PaymentCommand::Note { .. }
+        | PaymentCommand::Voided { .. }
+        | PaymentCommand::CaptureFailed { .. }
+        | PaymentCommand::RefundsReported { .. }
+        | PaymentCommand::RefundRefused { .. }
+        | PaymentCommand::RefundNext { .. }
+        | PaymentCommand::Dispute { .. } => return None,
     })
 }
 

@@ -15,7 +15,7 @@ use alloc::vec::Vec;
 
 use super::{EventSale, SeatLedger};
 use crate::codec::{CodecError, VERSION};
-use crate::command::{BlobChunk, BlockAction, Choice, HoldBounds, MoneyCommand, RefundPolicy, SaleAction, SaleTerms, SeatCommand};
+use crate::command::{BlobChunk, BlockAction, Choice, HoldBounds, PaymentCommand, RefundPolicy, SaleAction, SaleTerms, SeatCommand};
 use crate::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, Request, RequestId, Slot, TicketId, UserId};
 use crate::machine::Machine;
 use crate::model::orders::Actor;
@@ -150,15 +150,15 @@ fn scenario() -> Vec<SeatCommand> {
         SeatCommand::Pulse,
     ]
     .into_iter()
-    .chain(money().into_iter().map(SeatCommand::Money))
+    .chain(money().into_iter().map(SeatCommand::Payment))
     .collect()
 }
 
 /// The last commands of [`scenario`]: every command about money.
-fn money() -> Vec<MoneyCommand> {
+fn money() -> Vec<PaymentCommand> {
     let (event, order, code, reason) = (EVENT, order_id(1), "gone".to_string(), "goodwill".to_string());
     let attempt = attempt_id(1);
-    let given = |number: u128, tickets, amount, actor| MoneyCommand::Refund {
+    let given = |number: u128, tickets, amount, actor| PaymentCommand::Refund {
         request: request(number),
         event,
         order,
@@ -177,14 +177,14 @@ fn money() -> Vec<MoneyCommand> {
     vec![
         given(201, vec![TicketId::of_order(order, 0)], Some(2000), Actor::Staff(USER)),
         given(202, vec![], Some(1), Actor::System),
-        MoneyCommand::RefundsReported { event, order, refunds: vec![report], organiser },
-        MoneyCommand::RefundRefused { event, order, refund: RefundId::new(5, SLOT, 202), amount: 1, code: code.clone(), organiser },
-        MoneyCommand::Dispute { event, order, dispute: "dp_1".to_string(), state: DisputeState::Inquiry, amount: 2500, organiser },
-        MoneyCommand::Note { event, order, attempt, reference: "pi_1".to_string(), action, bank_time_ms: 600_000 },
-        MoneyCommand::PaidElsewhere { request: request(203), event, order, refund: RefundId(203), staff: USER, reason },
-        MoneyCommand::Voided { event, order, attempt },
-        MoneyCommand::CaptureFailed { event, order: order_id(2), attempt: attempt_id(9), code },
-        MoneyCommand::RefundNext { event, limit: 7, step: 0 },
+        PaymentCommand::RefundsReported { event, order, refunds: vec![report], organiser },
+        PaymentCommand::RefundRefused { event, order, refund: RefundId::new(5, SLOT, 202), amount: 1, code: code.clone(), organiser },
+        PaymentCommand::Dispute { event, order, dispute: "dp_1".to_string(), state: DisputeState::Inquiry, amount: 2500, organiser },
+        PaymentCommand::Note { event, order, attempt, reference: "pi_1".to_string(), action, bank_time_ms: 600_000 },
+        PaymentCommand::PaidElsewhere { request: request(203), event, order, refund: RefundId(203), staff: USER, reason },
+        PaymentCommand::Voided { event, order, attempt },
+        PaymentCommand::CaptureFailed { event, order: order_id(2), attempt: attempt_id(9), code },
+        PaymentCommand::RefundNext { event, limit: 7, step: 0 },
     ]
 }
 

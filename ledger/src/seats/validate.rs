@@ -43,7 +43,7 @@ pub(crate) fn event_of(command: &SeatCommand) -> Option<EventId> {
         | SeatCommand::SetCapacity { event, .. }
         | SeatCommand::SetTypes { event, .. }
         | SeatCommand::SetPolicy { event, .. } => Some(*event),
-        SeatCommand::Money(command) => Some(command.event()),
+        SeatCommand::Payment(command) => Some(command.event()),
         SeatCommand::Queue(command) => Some(command.event()),
         #[cfg(debug_assertions)]
         SeatCommand::Next(next) => next.event(),
@@ -86,7 +86,7 @@ pub(crate) fn check(command: &SeatCommand, sale: Option<&EventSale>) -> Result<(
             check_order_slot(*event, *order)?;
             at_most("/reference", reference, PAYMENT_METHOD_BYTES_MAX)
         }
-        SeatCommand::Money(command) => payments::check(command),
+        SeatCommand::Payment(command) => payments::check(command),
         SeatCommand::Queue(command) => queue::check(command),
         SeatCommand::PayUnknown { event, order, .. } | SeatCommand::Captured { event, order, .. } => check_order_slot(*event, *order),
         SeatCommand::Void { tickets, reason, .. } => {

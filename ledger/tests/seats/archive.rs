@@ -1,6 +1,6 @@
 //! An event leaves memory and comes back: one test for each rule, and random commands that cannot tell the difference.
 
-use boxoffice_ledger::command::{ArchiveCommand, ArchiveFile, Audited, MoneyCommand, SeatCommand};
+use boxoffice_ledger::command::{ArchiveCommand, ArchiveFile, Audited, PaymentCommand, SeatCommand};
 use boxoffice_ledger::ids::{ArchiveId, Request, RequestId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::orders::{Actor, RefundReport};
@@ -51,7 +51,7 @@ fn deliver(ledger: &mut SeatLedger) {
 fn settle(ledger: &mut SeatLedger) {
     for open in ledger.open_attempts(0, usize::MAX) {
         let (event, order, attempt) = (open.event, open.order, open.attempt.id);
-        let voided = SeatCommand::Money(MoneyCommand::Voided { event, order, attempt });
+        let voided = SeatCommand::Payment(PaymentCommand::Voided { event, order, attempt });
         apply(ledger, &if open.must_cancel { voided } else { SeatCommand::Captured { event, order, attempt } });
     }
     for open in ledger.open_refunds(usize::MAX) {
@@ -60,7 +60,7 @@ fn settle(ledger: &mut SeatLedger) {
             vec![RefundReport { reference: open.refund.id.to_string(), refund, tickets: vec![], amount, state, code: String::new() }];
         apply(
             ledger,
-            &SeatCommand::Money(MoneyCommand::RefundsReported { event: event(), order: open.order, refunds, organiser: user_id(9) }),
+            &SeatCommand::Payment(PaymentCommand::RefundsReported { event: event(), order: open.order, refunds, organiser: user_id(9) }),
         );
     }
     deliver(ledger);
@@ -98,7 +98,7 @@ fn send(ledger: &mut SeatLedger, pieces: &[ArchiveCommand]) {
 }
 
 fn refund(actor: Actor, reason: &str) -> SeatCommand {
-    let command = SeatCommand::Money(MoneyCommand::Refund {
+    let command = SeatCommand::Payment(PaymentCommand::Refund {
         request: Request { id: RequestId(77), fingerprint: 0 },
         event: event(),
         order: order_id("o1"),

@@ -1,6 +1,6 @@
 //! Commands with extreme numbers, texts and ids.
 
-use boxoffice_ledger::command::{BlobChunk, BlockAction, Choice, MoneyCommand, SaleAction, SaleTerms, SeatCommand};
+use boxoffice_ledger::command::{BlobChunk, BlockAction, Choice, PaymentCommand, SaleAction, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, Request, RequestId, TicketId, UserId};
 use boxoffice_ledger::model::orders::Actor;
 use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex, SectionIndex};
@@ -82,12 +82,12 @@ fn of_buyers() -> impl Strategy<Value = SeatCommand> {
                     block: flag,
                 },
                 13 => SeatCommand::Block { request, event, seats, action: BlockAction::Kill, reason: text },
-                14 => SeatCommand::Money(hostile_note(event, order, attempt, text, a)),
+                14 => SeatCommand::Payment(hostile_note(event, order, attempt, text, a)),
                 15 => {
                     let tickets = numbers.iter().map(|&number| TicketId(order.0 | u128::from(number))).collect();
-                    SeatCommand::Money(hostile_refund((request, event, order), RefundId(user.0), tickets, actor, text, flag, (a, b, c)))
+                    SeatCommand::Payment(hostile_refund((request, event, order), RefundId(user.0), tickets, actor, text, flag, (a, b, c)))
                 }
-                16 | 17 => SeatCommand::Money(MoneyCommand::RefundNext { event, limit: a as u32, step: b }),
+                16 | 17 => SeatCommand::Payment(PaymentCommand::RefundNext { event, limit: a as u32, step: b }),
                 18..=20 => {
                     let action = hostile_action(kind, event, user, TicketId(order.0), (a, b, c), text, flag);
                     SeatCommand::Ticket { request, event, action }
@@ -98,8 +98,8 @@ fn of_buyers() -> impl Strategy<Value = SeatCommand> {
     )
 }
 
-fn hostile_note(event: EventId, order: OrderId, attempt: AttemptId, text: String, bank_time_ms: u64) -> MoneyCommand {
-    MoneyCommand::Note { event, order, attempt, reference: text.clone(), action: Some(text), bank_time_ms }
+fn hostile_note(event: EventId, order: OrderId, attempt: AttemptId, text: String, bank_time_ms: u64) -> PaymentCommand {
+    PaymentCommand::Note { event, order, attempt, reference: text.clone(), action: Some(text), bank_time_ms }
 }
 
 fn hostile_refund(
@@ -110,9 +110,9 @@ fn hostile_refund(
     reason: String,
     flag: bool,
     (a, b, step): (u64, u64, u64),
-) -> MoneyCommand {
+) -> PaymentCommand {
     let (amount, until) = (flag.then_some(a), Some(Timestamp(b)));
-    MoneyCommand::Refund { request, event, order, refund, tickets, amount, actor, reason, block: flag, until, step }
+    PaymentCommand::Refund { request, event, order, refund, tickets, amount, actor, reason, block: flag, until, step }
 }
 
 fn hostile_action(

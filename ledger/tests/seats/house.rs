@@ -6,7 +6,7 @@
 //! `_` is an aisle as wide as a seat, and a row `-` is a gangway as deep as a row.
 //! The rows are centred, one behind the other, a metre apart. The focal point is in front of the first row.
 
-use boxoffice_ledger::command::{Audited, BlobChunk, MoneyCommand, RefundPolicy, RefundWho, SaleAction, SaleTerms, SeatCommand};
+use boxoffice_ledger::command::{Audited, BlobChunk, PaymentCommand, RefundPolicy, RefundWho, SaleAction, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::{EventId, PlanHash, Request, RequestId, Slot, UserId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::plan::encode_plan;
@@ -126,7 +126,7 @@ pub fn by_staff(command: SeatCommand) -> SeatCommand {
         | SeatCommand::SetCapacity { request, .. }
         | SeatCommand::SetPolicy { request, .. }
         | SeatCommand::Ticket { request, action: TicketAction::UndoScan { .. } | TicketAction::AddScanner { .. }, .. }
-        | SeatCommand::Money(MoneyCommand::Refund { request, .. } | MoneyCommand::SellInPerson { request, .. }) => request.id.0,
+        | SeatCommand::Payment(PaymentCommand::Refund { request, .. } | PaymentCommand::SellInPerson { request, .. }) => request.id.0,
         _ => return command,
     };
     if request % 2 == 0 {

@@ -3,7 +3,7 @@
 //! `dispute o1 d1 Open amount=N`, and `reported o1 r1:5000:Done ...`. Reported refunds that are named `x1`, `x2`, ... were made at the
 //! provider. A fourth part, as in `r1:5000:Done:0`, is a ticket.
 
-use boxoffice_ledger::command::MoneyCommand;
+use boxoffice_ledger::command::PaymentCommand;
 use boxoffice_ledger::ids::{RefundId, Request};
 use boxoffice_ledger::model::orders::{DisputeState, RefundReport};
 use boxoffice_ledger::states::RefundState;
@@ -15,14 +15,14 @@ pub fn refund_id(name: &str) -> RefundId {
     RefundId::new(1, SLOT, number(name))
 }
 
-pub fn command(kind: &str, names: &[&str], words: &Words<'_>, request: Request) -> MoneyCommand {
+pub fn command(kind: &str, names: &[&str], words: &Words<'_>, request: Request) -> PaymentCommand {
     let event = event();
     let order = || order_id(names[0]);
     let attempt = || attempt_id(names[1]);
     let code = || words.get("code").map_or_else(|| "no".into(), repeated);
     let organiser = user_id(9);
     match kind {
-        "note" => MoneyCommand::Note {
+        "note" => PaymentCommand::Note {
             event,
             order: order(),
             attempt: attempt(),
@@ -30,9 +30,9 @@ pub fn command(kind: &str, names: &[&str], words: &Words<'_>, request: Request) 
             action: words.get("url").map(repeated),
             bank_time_ms: words.number("bank").unwrap_or(600) * 1000,
         },
-        "voided" => MoneyCommand::Voided { event, order: order(), attempt: attempt() },
-        "nocapture" => MoneyCommand::CaptureFailed { event, order: order(), attempt: attempt(), code: code() },
-        "refund" => MoneyCommand::Refund {
+        "voided" => PaymentCommand::Voided { event, order: order(), attempt: attempt() },
+        "nocapture" => PaymentCommand::CaptureFailed { event, order: order(), attempt: attempt(), code: code() },
+        "refund" => PaymentCommand::Refund {
             request,
             event,
             order: order(),
@@ -47,22 +47,24 @@ pub fn command(kind: &str, names: &[&str], words: &Words<'_>, request: Request) 
         },
         "reported" => {
             let refunds = names[1..].iter().map(|text| report(names[0], text)).collect();
-            MoneyCommand::RefundsReported { event, order: order(), refunds, organiser }
+            PaymentCommand::RefundsReported { event, order: order(), refunds, organiser }
         }
         "norefund" => {
             let (refund, amount) = (refund_of(names[0], names[1]), words.number("amount").unwrap_or(0));
-            MoneyCommand::RefundRefused { event, order: order(), refund, amount, code: code(), organiser }
+            PaymentCommand::RefundRefused { event, order: order(), refund, amount, code: code(), organiser }
         }
         "elsewhere" => {
-            MoneyCommand::PaidElsewhere { request, event, order: order(), refund: refund_id(names[1]), staff: organiser, reason: code() }
+            PaymentCommand::PaidElsewhere { request, event, order: order(), refund: refund_id(names[1]), staff: organiser, reason: code() }
         }
-        "refundnext" => {
-            MoneyCommand::RefundNext { event, limit: words.number("limit").unwrap_or(100) as u32, step: words.number("step").unwrap_or(0) }
-        }
+        "refundnext" => PaymentCommand::RefundNext {
+            event,
+            limit: words.number("limit").unwrap_or(100) as u32,
+            step: words.number("step").unwrap_or(0),
+        },
         "dispute" => {
             use DisputeState::{Closed, Inquiry, Lost, Open, Won};
             let (state, amount) = (named([Inquiry, Closed, Open, Lost, Won], names[2]), words.number("amount").unwrap());
-            MoneyCommand::Dispute { event, order: order(), dispute: repeated(names[1]), state, amount, organiser }
+            PaymentCommand::Dispute { event, order: order(), dispute: repeated(names[1]), state, amount, organiser }
         }
         other => panic!("no such command: {other}"),
     }

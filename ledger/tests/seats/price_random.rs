@@ -1,7 +1,7 @@
 //! Random sales at prices that change. Prices stay within their bounds, each change follows from its inputs, and holds keep their quote. A
 //! replay and a restored snapshot lead to the same state.
 
-use boxoffice_ledger::command::{BlockAction, Choice, HoldBounds, MoneyCommand, SaleAction, SaleTerms, SeatCommand};
+use boxoffice_ledger::command::{BlockAction, Choice, HoldBounds, PaymentCommand, SaleAction, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::{Request, RequestId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::change::Change;
@@ -64,7 +64,7 @@ fn command() -> impl Strategy<Value = SeatCommand> {
             21..=24 => SeatCommand::Confirm { event, order, attempt, authorized: 0, reference: "ref".into() },
             25 => SeatCommand::PayFail { event, order, attempt, code: "no".into() },
             26 => SeatCommand::Captured { event, order, attempt },
-            27 => SeatCommand::Money(MoneyCommand::Refund {
+            27 => SeatCommand::Payment(PaymentCommand::Refund {
                 request,
                 event,
                 order,

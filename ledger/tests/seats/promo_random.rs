@@ -1,7 +1,7 @@
 //! Random sales with promo codes and allocations. Limits and budgets hold after each command, and the shares of a discount add up exactly.
 //! A replay and a restored snapshot lead to the same state.
 
-use boxoffice_ledger::command::{BlockAction, Choice, HoldBounds, MoneyCommand, SaleAction, SaleTerms, SeatCommand};
+use boxoffice_ledger::command::{BlockAction, Choice, HoldBounds, PaymentCommand, SaleAction, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::{Request, RequestId, TicketId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::change::Change;
@@ -85,9 +85,9 @@ fn command() -> impl Strategy<Value = SeatCommand> {
             // `Run::step` fills in the authorized amount.
             24..=29 => SeatCommand::Confirm { event, order, attempt, authorized: 0, reference: "ref".into() },
             30 => SeatCommand::PayFail { event, order, attempt, code: "no".into() },
-            31 => SeatCommand::Money(MoneyCommand::CaptureFailed { event, order, attempt, code: "no".into() }),
+            31 => SeatCommand::Payment(PaymentCommand::CaptureFailed { event, order, attempt, code: "no".into() }),
             32 | 33 => SeatCommand::Captured { event, order, attempt },
-            34 | 35 => SeatCommand::Money(MoneyCommand::Refund {
+            34 | 35 => SeatCommand::Payment(PaymentCommand::Refund {
                 request,
                 event,
                 order,

@@ -1,7 +1,7 @@
 //! Random commands. Invariants hold after each one, a replay and a restored snapshot lead to the same state, and no command makes the
 //! ledger panic.
 
-use boxoffice_ledger::command::{BlockAction, Choice, HoldBounds, MoneyCommand, RefundPolicy, SaleAction, SaleTerms, SeatCommand};
+use boxoffice_ledger::command::{BlockAction, Choice, HoldBounds, PaymentCommand, RefundPolicy, SaleAction, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, Request, RequestId, TicketId, UserId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::change::Change;
@@ -69,7 +69,7 @@ fn command() -> impl Strategy<Value = SeatCommand> {
             }
             22 => SeatCommand::SetSale { request, event, action: sale_action(pick, flag && seat > 70) },
             23 => SeatCommand::OutboxAck { acks: vec![(hold as u32 % 5, u64::from(seat))] },
-            24..=32 => SeatCommand::Money(money(kind, request, hold, seat, pick, flag, (order, attempt, actor))),
+            24..=32 => SeatCommand::Payment(money(kind, request, hold, seat, pick, flag, (order, attempt, actor))),
             _ => SeatCommand::Ticket {
                 request,
                 event,
@@ -140,17 +140,22 @@ fn money(
     pick: u8,
     flag: bool,
     (order, attempt, actor): (OrderId, AttemptId, Actor),
-) -> MoneyCommand {
+) -> PaymentCommand {
     let event = event();
     let (refund, organiser) = (refund_id(&format!("r{}", seat % 5)), user_id(9));
     match kind {
-        24 => {
-            MoneyCommand::Note { event, order, attempt, reference: "ref".into(), action: flag.then(|| "url".into()), bank_time_ms: 600_000 }
-        }
-        25 if flag => MoneyCommand::PaidElsewhere { request, event, order, refund, staff: organiser, reason: String::new() },
-        25 => MoneyCommand::Voided { event, order, attempt },
-        26 => MoneyCommand::CaptureFailed { event, order, attempt, code: "no".into() },
-        27..=29 => MoneyCommand::Refund {
+        24 => PaymentCommand::Note {
+            event,
+            order,
+            attempt,
+            reference: "ref".into(),
+            action: flag.then(|| "url".into()),
+            bank_time_ms: 600_000,
+        },
+        25 if flag => PaymentCommand::PaidElsewhere { request, event, order, refund, staff: organiser, reason: String::new() },
+        25 => PaymentCommand::Voided { event, order, attempt },
+        26 => PaymentCommand::CaptureFailed { event, order, attempt, code: "no".into() },
+        27..=29 => PaymentCommand::Refund {
             request,
             event,
             order,
@@ -167,13 +172,13 @@ fn money(
             let state = [RefundState::Requested, RefundState::Done, RefundState::Failed][usize::from(pick)];
             let (reference, refund) = (format!("re_{}", seat % 7), flag.then_some(refund));
             let report = RefundReport { reference, refund, tickets: vec![], amount: 1000 * (small % 6), state, code: String::new() };
-            MoneyCommand::RefundsReported { event, order, refunds: vec![report], organiser }
+            PaymentCommand::RefundsReported { event, order, refunds: vec![report], organiser }
         }
-        31 => MoneyCommand::RefundRefused { event, order, refund, amount: 5000, code: "no".into(), organiser },
-        32 if flag => MoneyCommand::RefundNext { event, limit: seat % 4, step: 0 },
+        31 => PaymentCommand::RefundRefused { event, order, refund, amount: 5000, code: "no".into(), organiser },
+        32 if flag => PaymentCommand::RefundNext { event, limit: seat % 4, step: 0 },
         _ => {
             let state = [DisputeState::Open, DisputeState::Won, DisputeState::Lost][usize::from(pick)];
-            MoneyCommand::Dispute { event, order, dispute: format!("d{small}"), state, amount: small, organiser }
+            PaymentCommand::Dispute { event, order, dispute: format!("d{small}"), state, amount: small, organiser }
         }
     }
 }

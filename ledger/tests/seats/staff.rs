@@ -6,7 +6,7 @@
 //! Queries: `audit`, `revenue`, `quotes h1`, `tickets o1`, `takings o1 [tax=1900]`, `movements o1 [tax=1900]`, `lastscan o1/0`, `limits`.
 
 use boxoffice_ledger::audit;
-use boxoffice_ledger::command::{MoneyCommand, SaleTerms, SeatCommand};
+use boxoffice_ledger::command::{PaymentCommand, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::Request;
 use boxoffice_ledger::model::orders::{InPerson, Movement, Takings};
 use boxoffice_ledger::model::ticket_types::{TYPES_MAX, TypeNumber};
@@ -32,7 +32,7 @@ pub fn command(sale: &EventSale, words: &Words<'_>, request: Request) -> SeatCom
         "sell" => {
             let order = raw_order(words.get("order").unwrap_or(&names[0].replace('h', "o")));
             let sale = InPerson { seller: user("user"), tender: names[1].parse().unwrap() };
-            SeatCommand::Money(MoneyCommand::SellInPerson { request, event, hold: hold_id(names[0]), order, buyer: user("to"), sale })
+            SeatCommand::Payment(PaymentCommand::SellInPerson { request, event, hold: hold_id(names[0]), order, buyer: user("to"), sale })
         }
         "scanner" => {
             SeatCommand::Ticket { request, event, action: TicketAction::AddScanner { gate: repeated(names[0]), user: user("user") } }
@@ -41,7 +41,7 @@ pub fn command(sale: &EventSale, words: &Words<'_>, request: Request) -> SeatCom
             let (ticket, gate, by) = (ticket_id(names[0]), words.get("gate").map(repeated), words.number("by").map(user_id));
             SeatCommand::Ticket { request, event, action: TicketAction::UndoScan { ticket, gate, by } }
         }
-        other => SeatCommand::Money(money::command(other, names, words, request)),
+        other => SeatCommand::Payment(money::command(other, names, words, request)),
     }
 }
 

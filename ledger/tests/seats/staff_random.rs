@@ -1,6 +1,6 @@
 //! Random corrections, ticket types, sales at the box office and undone scans. `random.rs` mixes them with the commands of buyers.
 
-use boxoffice_ledger::command::{Choice, HoldBounds, MoneyCommand, QueueCommand, RefundPolicy, RefundWho, SaleTerms, SeatCommand};
+use boxoffice_ledger::command::{Choice, HoldBounds, PaymentCommand, QueueCommand, RefundPolicy, RefundWho, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::{Request, RequestId, TicketId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::orders::{InPerson, Tender};
@@ -62,7 +62,7 @@ fn build(kind: u8, request: u128, (number, user): (u64, u64), (a, b, c): (u64, u
         }
         7..=9 => {
             let sale = InPerson { seller: user, tender: [Tender::Cash, Tender::Terminal, Tender::Free][a as usize % 3] };
-            SeatCommand::Money(MoneyCommand::SellInPerson { request, event, hold, order, buyer: user_id(c), sale })
+            SeatCommand::Payment(PaymentCommand::SellInPerson { request, event, hold, order, buyer: user_id(c), sale })
         }
         10 | 11 => {
             let (gate, by) = ((a % 2 == 1).then_some(text), (c == 1).then_some(user));

@@ -17,7 +17,7 @@ use super::booking::lifecycle::not_found;
 use super::event::EventSale;
 use super::payments::pay::wrong;
 use super::validate::event_of;
-use crate::command::{ArchiveCommand, ArchiveFile, MoneyCommand, SaleSummary, SeatCommand};
+use crate::command::{ArchiveCommand, ArchiveFile, PaymentCommand, SaleSummary, SeatCommand};
 use crate::digest::Digest;
 use crate::ids::{ArchiveId, EventId, OrderId};
 use crate::model::change::Change;
@@ -35,16 +35,16 @@ pub(super) fn event_to_recall(command: &SeatCommand) -> Option<EventId> {
     let recalls = match command {
         SeatCommand::Audited(audited) => return event_of(&audited.command),
         SeatCommand::Confirm { .. } | SeatCommand::SetTerms { .. } => true,
-        SeatCommand::Money(command) => match command {
-            MoneyCommand::Refund { .. } | MoneyCommand::RefundNext { .. } => false,
-            MoneyCommand::Note { .. }
-            | MoneyCommand::Voided { .. }
-            | MoneyCommand::CaptureFailed { .. }
-            | MoneyCommand::RefundsReported { .. }
-            | MoneyCommand::RefundRefused { .. }
-            | MoneyCommand::PaidElsewhere { .. }
-            | MoneyCommand::SellInPerson { .. }
-            | MoneyCommand::Dispute { .. } => true,
+        SeatCommand::Payment(command) => match command {
+            PaymentCommand::Refund { .. } | PaymentCommand::RefundNext { .. } => false,
+            PaymentCommand::Note { .. }
+            | PaymentCommand::Voided { .. }
+            | PaymentCommand::CaptureFailed { .. }
+            | PaymentCommand::RefundsReported { .. }
+            | PaymentCommand::RefundRefused { .. }
+            | PaymentCommand::PaidElsewhere { .. }
+            | PaymentCommand::SellInPerson { .. }
+            | PaymentCommand::Dispute { .. } => true,
         },
         SeatCommand::Ticket { action, .. } => match action {
             TicketAction::HandOver { .. } => true,

@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use super::{BEFORE_MONEY, EVENT, lived_through, order_id, request, scenario};
 use crate::audit::{self, AuditAction};
 use crate::codec::CodecError;
-use crate::command::{Audited, BlockAction, MoneyCommand, SaleAction, SeatCommand};
+use crate::command::{Audited, BlockAction, PaymentCommand, SaleAction, SeatCommand};
 use crate::ids::{RefundId, Slot, UserId};
 use crate::machine::Machine;
 use crate::model::orders::Actor;
@@ -30,7 +30,7 @@ fn moved(number: u128, action: SaleAction) -> SeatCommand {
 
 fn deeds() -> Vec<SeatCommand> {
     let (event, seats, reason) = (EVENT, vec![SeatIndex(4)], "broken".to_string());
-    let refund = MoneyCommand::Refund {
+    let refund = PaymentCommand::Refund {
         request: request(303),
         event,
         order: order_id(1),
@@ -44,7 +44,7 @@ fn deeds() -> Vec<SeatCommand> {
         step: 0,
     };
     let block = SeatCommand::Block { request: request(302), event, seats, action: BlockAction::Block, reason };
-    vec![asked(moved(301, SaleAction::Pause)), asked(block), asked(SeatCommand::Money(refund))]
+    vec![asked(moved(301, SaleAction::Pause)), asked(block), asked(SeatCommand::Payment(refund))]
 }
 
 #[test]

@@ -60,8 +60,8 @@ fn a_payment_keeps_its_time_and_a_repeated_request_its_reply() {
         apply(&mut ledger, NINE, &pay(1));
         let (reference, action) = ("pi_1".into(), Some("https://bank/1".into()));
         let note =
-            MoneyCommand::Note { event: EVENT, order: order_id(1), attempt: attempt_id(1), reference, action, bank_time_ms: 600_000 };
-        apply(&mut ledger, NINE, &SeatCommand::Money(note));
+            PaymentCommand::Note { event: EVENT, order: order_id(1), attempt: attempt_id(1), reference, action, bank_time_ms: 600_000 };
+        apply(&mut ledger, NINE, &SeatCommand::Payment(note));
         let state = |ledger: &SeatLedger| ledger.order(EVENT, order_id(1)).unwrap().order.attempts[0].state;
         let again = ledger.apply(corrected, &hold(1, &[0, 1], &[]), &mut Vec::new());
         assert!(again.replayed, "{corrected:?}: {again:?}");

@@ -47,7 +47,7 @@ fn corrections() -> Vec<SeatCommand> {
         SeatCommand::Block { request: request(402), event, seats: vec![SeatIndex(2)], action: BlockAction::Block, reason },
         in_person(hold(1, &[0, 1], &[])),
         types(1, vec![TypeNumber::at(0), None]),
-        SeatCommand::Money(MoneyCommand::SellInPerson { request: request(403), event, hold: hold_id(1), order, buyer: BUYER, sale }),
+        SeatCommand::Payment(PaymentCommand::SellInPerson { request: request(403), event, hold: hold_id(1), order, buyer: BUYER, sale }),
         in_person(hold(2, &[2], &[])),
         types(2, vec![TypeNumber::at(1)]),
         at_gate(404, TicketAction::AddScanner { gate: "North".into(), user: BUYER }),

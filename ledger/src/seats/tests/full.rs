@@ -5,7 +5,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::{BEFORE_MONEY, EVENT, SLOT, USER, frames, lived_through, order_id, read, request};
-use crate::command::{MoneyCommand, SeatCommand};
+use crate::command::{PaymentCommand, SeatCommand};
 use crate::ids::{RefundId, TicketId};
 use crate::machine::Machine;
 use crate::model::orders::Actor;
@@ -62,7 +62,7 @@ fn scans_continue_when_an_event_has_too_many_gates_conflicts_and_scans() {
 }
 
 fn refund(ledger: &mut SeatLedger, number: u128, amount: u64, tickets: Vec<TicketId>) -> SeatOutcome {
-    let command = MoneyCommand::Refund {
+    let command = PaymentCommand::Refund {
         request: request(1000 + number),
         event: EVENT,
         order: order_id(1),
@@ -75,7 +75,7 @@ fn refund(ledger: &mut SeatLedger, number: u128, amount: u64, tickets: Vec<Ticke
         until: None,
         step: 0,
     };
-    run(ledger, &SeatCommand::Money(command))
+    run(ledger, &SeatCommand::Payment(command))
 }
 
 #[test]
@@ -92,8 +92,8 @@ fn an_order_always_takes_another_refund_and_another_dispute() {
     assert!(matches!(refund(&mut ledger, 902, left, vec![]), SeatOutcome::Voided { refund, .. } if refund == left));
     for number in 0..=DISPUTES_MAX {
         let (dispute, state) = (format!("dp_{number}"), DisputeState::Open);
-        let command = MoneyCommand::Dispute { event: EVENT, order, dispute, state, amount: 1, organiser: USER };
-        assert_eq!(run(&mut ledger, &SeatCommand::Money(command)), SeatOutcome::Done);
+        let command = PaymentCommand::Dispute { event: EVENT, order, dispute, state, amount: 1, organiser: USER };
+        assert_eq!(run(&mut ledger, &SeatCommand::Payment(command)), SeatOutcome::Done);
     }
     let disputes = sale(&ledger).order(order).unwrap().order.disputes;
     assert_eq!((disputes.len(), &*disputes[0].id), (DISPUTES_MAX, "dp_1"));

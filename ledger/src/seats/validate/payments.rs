@@ -3,7 +3,7 @@
 use alloc::format;
 
 use super::{at_most, chars_at_most, check_order_slot, check_tickets, malformed};
-use crate::command::MoneyCommand;
+use crate::command::PaymentCommand;
 use crate::ids::{OrderId, TicketId};
 use crate::limits::{PAYMENT_CODE_BYTES_MAX, PAYMENT_METHOD_BYTES_MAX, PAYMENT_URL_BYTES_MAX, REASON_CHARS_MAX, REPORTS_MAX};
 use crate::model::orders::{RefundReport, order_of};
@@ -13,39 +13,39 @@ use crate::outcome::Rejection;
 const REFUND_NEXT_MAX: u32 = 200;
 
 /// See `check` in the parent module.
-pub(super) fn check(command: &MoneyCommand) -> Result<(), Rejection> {
+pub(super) fn check(command: &PaymentCommand) -> Result<(), Rejection> {
     match command {
-        MoneyCommand::Note { event, order, reference, action, .. } => {
+        PaymentCommand::Note { event, order, reference, action, .. } => {
             check_order_slot(*event, *order)?;
             at_most("/reference", reference, PAYMENT_METHOD_BYTES_MAX)?;
             action.as_deref().map_or(Ok(()), |url| at_most("/action", url, PAYMENT_URL_BYTES_MAX))
         }
-        MoneyCommand::Voided { event, order, .. } => check_order_slot(*event, *order),
-        MoneyCommand::RefundsReported { event, order, refunds, .. } => {
+        PaymentCommand::Voided { event, order, .. } => check_order_slot(*event, *order),
+        PaymentCommand::RefundsReported { event, order, refunds, .. } => {
             check_order_slot(*event, *order)?;
             check_reports(refunds)
         }
-        MoneyCommand::PaidElsewhere { event, order, reason, .. } => {
+        PaymentCommand::PaidElsewhere { event, order, reason, .. } => {
             check_order_slot(*event, *order)?;
             chars_at_most("/reason", reason, REASON_CHARS_MAX)
         }
-        MoneyCommand::CaptureFailed { event, order, code, .. } | MoneyCommand::RefundRefused { event, order, code, .. } => {
+        PaymentCommand::CaptureFailed { event, order, code, .. } | PaymentCommand::RefundRefused { event, order, code, .. } => {
             check_order_slot(*event, *order)?;
             at_most("/code", code, PAYMENT_CODE_BYTES_MAX)
         }
-        MoneyCommand::Refund { event, order, tickets, amount, reason, .. } => {
+        PaymentCommand::Refund { event, order, tickets, amount, reason, .. } => {
             check_order_slot(*event, *order)?;
             chars_at_most("/reason", reason, REASON_CHARS_MAX)?;
             check_refund(*order, tickets, *amount)
         }
-        MoneyCommand::SellInPerson { event, hold, order, .. } => {
+        PaymentCommand::SellInPerson { event, hold, order, .. } => {
             super::check_hold_slot(*event, *hold).and(super::new_order(*event, *order))
         }
-        MoneyCommand::RefundNext { limit, .. } => match limit {
+        PaymentCommand::RefundNext { limit, .. } => match limit {
             1..=REFUND_NEXT_MAX => Ok(()),
             _ => Err(malformed("/limit", format!("{limit}: 1 to {REFUND_NEXT_MAX} are allowed"))),
         },
-        MoneyCommand::Dispute { event, order, dispute, .. } => {
+        PaymentCommand::Dispute { event, order, dispute, .. } => {
             check_order_slot(*event, *order)?;
             at_most("/dispute", dispute, PAYMENT_METHOD_BYTES_MAX)
         }

@@ -9,7 +9,7 @@ use boxoffice_cluster_config::groups::GroupKind;
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{
-    AccountCommand, ArchiveCommand, Audited, CatalogCommand, Choice, Delivery, MoneyCommand, QueueCommand, SeatCommand,
+    AccountCommand, ArchiveCommand, Audited, CatalogCommand, Choice, Delivery, PaymentCommand, QueueCommand, SeatCommand,
 };
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::tickets::TicketAction;
@@ -103,7 +103,7 @@ fn of_seats(command: &SeatCommand) -> CommandView {
         | SeatCommand::Captured { event, order, attempt } => {
             vec![("event", event.to_string()), ("order", order.to_string()), ("attempt", attempt.to_string())]
         }
-        SeatCommand::Money(money) => return named(money, of_money(money)),
+        SeatCommand::Payment(money) => return named(money, of_money(money)),
         SeatCommand::Void { event, tickets, .. } => vec![("event", event.to_string()), ("tickets", joined(tickets))],
         SeatCommand::Block { event, seats, action, .. } => {
             vec![("event", event.to_string()), ("action", variant(action)), ("seats", seats.len().to_string())]
@@ -137,22 +137,22 @@ fn of_archive(command: &ArchiveCommand) -> Pairs {
     }
 }
 
-fn of_money(command: &MoneyCommand) -> Pairs {
+fn of_money(command: &PaymentCommand) -> Pairs {
     let (event, mut about) = match command {
-        MoneyCommand::Note { event, order, attempt, .. }
-        | MoneyCommand::Voided { event, order, attempt }
-        | MoneyCommand::CaptureFailed { event, order, attempt, .. } => {
+        PaymentCommand::Note { event, order, attempt, .. }
+        | PaymentCommand::Voided { event, order, attempt }
+        | PaymentCommand::CaptureFailed { event, order, attempt, .. } => {
             (event, vec![("order", order.to_string()), ("attempt", attempt.to_string())])
         }
-        MoneyCommand::Refund { event, order, refund, tickets, .. } => {
+        PaymentCommand::Refund { event, order, refund, tickets, .. } => {
             (event, vec![("order", order.to_string()), ("refund", refund.to_string()), ("tickets", joined(tickets))])
         }
-        MoneyCommand::PaidElsewhere { event, order, refund, .. } | MoneyCommand::RefundRefused { event, order, refund, .. } => {
+        PaymentCommand::PaidElsewhere { event, order, refund, .. } | PaymentCommand::RefundRefused { event, order, refund, .. } => {
             (event, vec![("order", order.to_string()), ("refund", refund.to_string())])
         }
-        MoneyCommand::SellInPerson { event, hold, order, .. } => (event, vec![("hold", hold.to_string()), ("order", order.to_string())]),
-        MoneyCommand::RefundNext { event, limit, .. } => (event, vec![("limit", limit.to_string())]),
-        MoneyCommand::RefundsReported { event, order, .. } | MoneyCommand::Dispute { event, order, .. } => {
+        PaymentCommand::SellInPerson { event, hold, order, .. } => (event, vec![("hold", hold.to_string()), ("order", order.to_string())]),
+        PaymentCommand::RefundNext { event, limit, .. } => (event, vec![("limit", limit.to_string())]),
+        PaymentCommand::RefundsReported { event, order, .. } | PaymentCommand::Dispute { event, order, .. } => {
             (event, vec![("order", order.to_string())])
         }
     };
@@ -316,7 +316,7 @@ mod tests {
             actor: user,
             address: "192.0.2.7".into(),
             version: None,
-            command: Box::new(SeatCommand::Money(MoneyCommand::RefundNext { event, limit: 9, step: 0 })),
+            command: Box::new(SeatCommand::Payment(PaymentCommand::RefundNext { event, limit: 9, step: 0 })),
         };
         let asked = SeatCommand::Audited(asked);
         assert_eq!(of_seats(&asked).name, "refund_next");

@@ -1,7 +1,7 @@
 //! Sales at the box office. Staff hold the seats, and one entry sells them to a new guest. The payment provider is not involved.
 
 use boxoffice_api::backend::{BackendResult, Booking, Failure, HoldInput, InPersonSale, Payment, Person, WriteContext, Written};
-use boxoffice_ledger::command::{GuestCommand, HoldBounds, MoneyCommand, SeatCommand};
+use boxoffice_ledger::command::{GuestCommand, HoldBounds, PaymentCommand, SeatCommand};
 use boxoffice_ledger::ids::{EventId, HoldId, OrderId, Slot, UserId};
 use boxoffice_ledger::model::orders::InPerson;
 use boxoffice_ledger::outcome::{HoldInfo, SeatOutcome};
@@ -44,7 +44,7 @@ impl Service {
         self.guest_write(cx, buyer, GuestCommand::Open { email, name }).await?;
         let (order, sale) =
             (OrderId::for_tickets(new_id::now_ms(), event.slot(), new_id::entropy()), InPerson { seller: caller.user, tender });
-        let command = SeatCommand::Money(MoneyCommand::SellInPerson { request, event, hold, order, buyer, sale });
+        let command = SeatCommand::Payment(PaymentCommand::SellInPerson { request, event, hold, order, buyer, sale });
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &SeatCommand::Audited(audited(cx, caller, command))).await?;
         match &applied.outcome {
             SeatOutcome::Confirmed(confirmation) => Ok(applied.written(Payment::Confirmed(confirmation.clone()))),

@@ -87,7 +87,7 @@ impl Payments for Service {
         let card = if can_pay { self.card_of(event, &method).await } else { None };
         let begin = SeatCommand::PayBegin { request, event, hold, user: caller.user, order, attempt, method: method.clone(), card };
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &begin).await?;
-        crash_point!("saga.after_pay_begin");
+        crash_point!("payment.after_pay_begin");
         let (revision, replayed) = (applied.revision, applied.replayed);
         match applied.outcome {
             SeatOutcome::Confirmed(confirmation) => Ok(Written { value: Payment::Confirmed(confirmation), revision, replayed }),
@@ -179,11 +179,11 @@ impl Service {
         let Origin { event, order, attempt } = begun.origin;
         let until = begun.cx.deadline.checked_sub(WRITE_TIME).unwrap_or(begun.cx.deadline);
         let seen = tokio::time::timeout_at(until.into(), request).await;
-        crash_point!("saga.after_authorize");
+        crash_point!("payment.after_authorize");
         let Ok(Ok(seen)) = seen else {
             // The money may be reserved. The payment worker asks the provider until there is a response, or the attempt's time is over.
             let noted = self.write_payment(begun.cx, SeatCommand::PayUnknown { event, order, attempt }, event).await;
-            crash_point!("saga.after_unknown");
+            crash_point!("payment.after_unknown");
             return Ok(begun.unknown(noted.map_or(begun.revision, |applied| applied.revision)));
         };
         let command = self.command_for(begun.origin, begun.info.total, seen);
@@ -191,7 +191,7 @@ impl Service {
             // The result is unknown to the buyer only. The ledger has the attempt, and the worker asks the provider again.
             return Ok(begun.unknown(begun.revision));
         };
-        crash_point!("saga.after_settle");
+        crash_point!("payment.after_settle");
         match (applied.outcome, command) {
             (SeatOutcome::Confirmed(confirmation), _) => Ok(begun.written(Payment::Confirmed(confirmation), applied.revision)),
             (SeatOutcome::Hold(hold), SeatCommand::PayFail { code, .. }) if !applied.replayed => Err(begun.failure(code, hold)),

@@ -5,7 +5,7 @@
 //! it, so the two cannot end in different states.
 
 use boxoffice_cluster_config::request_tag::LOG_TARGET;
-use boxoffice_ledger::command::{MoneyCommand, SeatCommand};
+use boxoffice_ledger::command::{PaymentCommand, SeatCommand};
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::limits::PAYMENT_URL_BYTES_MAX;
 use boxoffice_ledger::model::orders::{OpenAttempt, failure};
@@ -51,7 +51,7 @@ impl Service {
 
     pub(super) async fn write_step(&self, event: EventId, command: &SeatCommand) -> StepOutcome {
         let written = self.write::<SeatLedger>(context_of_system(), self.event_group(event), command).await;
-        crash_point!("saga.after_tell");
+        crash_point!("payment.after_record");
         match written {
             // Another node was faster, or the sale was cancelled. The next step starts from the current state.
             Ok(applied) if applied.replayed || matches!(applied.outcome, SeatOutcome::Rejected(_)) => StepOutcome::Waits,
@@ -64,7 +64,7 @@ impl Service {
     async fn capture(&self, open: &OpenAttempt) -> Result<Option<SeatCommand>, NoResponse> {
         let Origin { event, order, attempt } = origin_of(open);
         let status = self.payments.provider.capture(&open.attempt.reference).await?;
-        crash_point!("saga.after_capture");
+        crash_point!("payment.after_capture");
         Ok(match status {
             ProviderStatus::Captured { amount, .. } => {
                 if amount != open.total {
@@ -75,7 +75,7 @@ impl Service {
             ProviderStatus::Declined { .. } | ProviderStatus::Cancelled => {
                 let code = failure_of(status);
                 tracing::warn!(%event, %order, %attempt, code, "capture failed, the order is cancelled");
-                Some(SeatCommand::Money(MoneyCommand::CaptureFailed { event, order, attempt, code }))
+                Some(SeatCommand::Payment(PaymentCommand::CaptureFailed { event, order, attempt, code }))
             }
             ProviderStatus::Authorized { .. } | ProviderStatus::Processing | ProviderStatus::RequiresAction { .. } => None,
         })
@@ -85,10 +85,10 @@ impl Service {
     async fn void(&self, open: &OpenAttempt) -> Result<Option<SeatCommand>, NoResponse> {
         let Origin { event, order, attempt } = origin_of(open);
         let status = self.payments.provider.cancel(&open.attempt.reference).await?;
-        crash_point!("saga.after_void");
+        crash_point!("payment.after_void");
         Ok(match status {
             ProviderStatus::Cancelled | ProviderStatus::Declined { .. } => {
-                Some(SeatCommand::Money(MoneyCommand::Voided { event, order, attempt }))
+                Some(SeatCommand::Payment(PaymentCommand::Voided { event, order, attempt }))
             }
             ProviderStatus::Captured { .. } => Some(SeatCommand::Captured { event, order, attempt }),
             ProviderStatus::Authorized { .. } | ProviderStatus::Processing | ProviderStatus::RequiresAction { .. } => None,
@@ -99,8 +99,8 @@ impl Service {
     async fn cancel(&self, open: &OpenAttempt) -> Result<Option<SeatCommand>, NoResponse> {
         let origin @ Origin { event, order, attempt } = origin_of(open);
         let has_ended = self.end_at_provider(origin, &open.attempt.reference, open.currency).await?;
-        crash_point!("saga.after_cancel");
-        Ok(has_ended.then_some(SeatCommand::Money(MoneyCommand::Voided { event, order, attempt })))
+        crash_point!("payment.after_cancel");
+        Ok(has_ended.then_some(SeatCommand::Payment(PaymentCommand::Voided { event, order, attempt })))
     }
 
     /// Asks the provider for the state of a live attempt. Creates the attempt there if the first request never arrived.
@@ -112,9 +112,9 @@ impl Service {
                 self.payments.provider.payment(reference).await?.map(|payment| (payment.status, payment.reference)).ok_or(NoResponse)?
             }
         };
-        crash_point!("saga.after_look");
+        crash_point!("payment.after_look");
         let command = self.command_for(origin_of(open), open.total, seen);
-        let is_known = matches!(&command, SeatCommand::Money(MoneyCommand::Note { reference, action, .. })
+        let is_known = matches!(&command, SeatCommand::Payment(PaymentCommand::Note { reference, action, .. })
             if **reference == *known.reference && action.as_deref().is_none_or(|url| Some(url) == known.action.as_deref()));
         Ok((!is_known).then_some(command))
     }
@@ -152,7 +152,7 @@ impl Service {
     }
 
     pub(super) fn note(&self, Origin { event, order, attempt }: Origin, reference: String, action: Option<String>) -> SeatCommand {
-        SeatCommand::Money(MoneyCommand::Note { event, order, attempt, reference, action, bank_time_ms: self.payments.bank_time_ms })
+        SeatCommand::Payment(PaymentCommand::Note { event, order, attempt, reference, action, bank_time_ms: self.payments.bank_time_ms })
     }
 }
 

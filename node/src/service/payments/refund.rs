@@ -6,7 +6,7 @@
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{BackendResult, Context, Failure, Freshness, RefundInput, RefundView, Refunds, WriteContext, Written};
-use boxoffice_ledger::command::{MoneyCommand, SeatCommand};
+use boxoffice_ledger::command::{PaymentCommand, SeatCommand};
 use boxoffice_ledger::ids::{EventId, OrderId, RefundId, Request, UserId};
 use boxoffice_ledger::limits::REPORTS_MAX;
 use boxoffice_ledger::model::orders::{Actor, DisputeState, OpenRefund, RefundReport};
@@ -38,10 +38,10 @@ impl Refunds for Service {
             Actor::Staff(caller.user)
         };
         let refund = refund_of(request, event);
-        let command = SeatCommand::Money(if input.paid_elsewhere {
-            MoneyCommand::PaidElsewhere { request, event, order, refund, staff: caller.user, reason: input.reason }
+        let command = SeatCommand::Payment(if input.paid_elsewhere {
+            PaymentCommand::PaidElsewhere { request, event, order, refund, staff: caller.user, reason: input.reason }
         } else {
-            MoneyCommand::Refund {
+            PaymentCommand::Refund {
                 request,
                 event,
                 order,
@@ -57,7 +57,7 @@ impl Refunds for Service {
         });
         let command = if let Actor::Staff(_) = actor { SeatCommand::Audited(audited(cx, caller, command)) } else { command };
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
-        crash_point!("saga.after_refund_begin");
+        crash_point!("payment.after_refund_begin");
         match &applied.outcome {
             SeatOutcome::Voided { .. } => (),
             SeatOutcome::Rejected(rejection) => return refused(rejection.clone(), applied.revision, applied.replayed),
@@ -104,7 +104,7 @@ impl Service {
             (false, true) => Refunding::Refused("charge_disputed".into()),
             (false, false) => self.payments.provider.refund(&new).await?,
         };
-        crash_point!("saga.after_refund_sent");
+        crash_point!("payment.after_refund_sent");
         match sent {
             Refunding::Created(report) => self.record_refunds(event, order, vec![report]).await.map(|()| StepOutcome::Moved),
             Refunding::Undecided => Ok(StepOutcome::Waits),
@@ -113,8 +113,8 @@ impl Service {
                 self.sync_refunds(event, order, reference).await?;
                 tracing::warn!(%event, %order, refund = %id, code, "the payment provider refused a refund");
                 let (amount, organiser) = (amount.amount, self.organiser(event).await?);
-                let refused = MoneyCommand::RefundRefused { event, order, refund: id, amount, code, organiser };
-                Ok(self.write_step(event, &SeatCommand::Money(refused)).await)
+                let refused = PaymentCommand::RefundRefused { event, order, refund: id, amount, code, organiser };
+                Ok(self.write_step(event, &SeatCommand::Payment(refused)).await)
             }
         }
     }
@@ -123,8 +123,8 @@ impl Service {
     pub(super) async fn refund_next(&self, event: EventId, limit: u32) -> StepOutcome {
         let currency = self.seats(event).ok().and_then(|seats| Some(seats.read().event(event)?.terms().currency));
         let step = currency.map_or(0, |currency| self.payable_totals(currency).total_step);
-        let outcome = self.write_step(event, &SeatCommand::Money(MoneyCommand::RefundNext { event, limit, step })).await;
-        crash_point!("saga.after_refund_next");
+        let outcome = self.write_step(event, &SeatCommand::Payment(PaymentCommand::RefundNext { event, limit, step })).await;
+        crash_point!("payment.after_refund_next");
         outcome
     }
 
@@ -143,7 +143,7 @@ impl Service {
             tracing::error!(%event, %order, refund = report.reference, code = report.code, "a refund failed");
         }
         for refunds in reports.chunks(REPORTS_MAX).map(<[RefundReport]>::to_vec) {
-            self.record(MoneyCommand::RefundsReported { event, order, refunds, organiser: self.organiser(event).await? }).await?;
+            self.record(PaymentCommand::RefundsReported { event, order, refunds, organiser: self.organiser(event).await? }).await?;
         }
         Ok(())
     }
@@ -152,14 +152,14 @@ impl Service {
         let DisputeReport { id: dispute, state, amount } = report.clone();
         let outcome = if state == DisputeState::Lost { ", its tickets are void" } else { "" };
         tracing::warn!(%event, %order, dispute, state = state.into_str(), amount, "a payment is disputed{outcome}");
-        self.record(MoneyCommand::Dispute { event, order, dispute, state, amount, organiser: self.organiser(event).await? }).await
+        self.record(PaymentCommand::Dispute { event, order, dispute, state, amount, organiser: self.organiser(event).await? }).await
     }
 
     /// Writes a report of the provider. A refusal is only logged: it would be repeated for ever, and hold up all later reports.
-    async fn record(&self, report: MoneyCommand) -> Result<(), NoResponse> {
+    async fn record(&self, report: PaymentCommand) -> Result<(), NoResponse> {
         let event = report.event();
-        let written = self.write::<SeatLedger>(context_of_system(), self.event_group(event), &SeatCommand::Money(report)).await;
-        crash_point!("saga.after_tell");
+        let written = self.write::<SeatLedger>(context_of_system(), self.event_group(event), &SeatCommand::Payment(report)).await;
+        crash_point!("payment.after_record");
         if let SeatOutcome::Rejected(rejection) = written.map_err(|_| NoResponse)?.outcome {
             tracing::error!(%event, ?rejection, "the ledger refused a report of the payment provider; run `boxoffice check payments`");
         }

@@ -8,7 +8,7 @@
 //! | `recall-overwrites` | a late piece replaces an event in memory by its file |
 //! | `late-refund-not-found` | staff's refund for an archived event is refused as "not found", and that is remembered |
 
-use boxoffice_ledger::command::{ArchiveCommand, MoneyCommand, SeatCommand};
+use boxoffice_ledger::command::{ArchiveCommand, PaymentCommand, SeatCommand};
 use boxoffice_ledger::digest::Digest;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::seats::SeatLedger;
@@ -35,7 +35,7 @@ pub fn change(ledger: &SeatLedger, mut command: SeatCommand) -> Option<SeatComma
             }));
         }
         SeatCommand::Audited(audited) if has("late-refund-not-found") => {
-            let SeatCommand::Money(MoneyCommand::Refund { event, .. }) = &mut *audited.command else { return None };
+            let SeatCommand::Payment(PaymentCommand::Refund { event, .. }) = &mut *audited.command else { return None };
             // No event has this id, and it is in the same slot.
             *event = EventId(stubs.archived(*event)?.event.0 ^ 1);
         }

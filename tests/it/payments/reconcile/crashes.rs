@@ -29,42 +29,42 @@ async fn a_purchase_survives(point: &str, method: &str) {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "campaign"]
 async fn after_the_seats_are_pinned() {
-    a_purchase_survives("saga.after_pay_begin", "pm_test_ok").await;
+    a_purchase_survives("payment.after_pay_begin", "pm_test_ok").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn after_the_provider_authorized() {
-    a_purchase_survives("saga.after_authorize", "pm_test_ok").await;
+    a_purchase_survives("payment.after_authorize", "pm_test_ok").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "campaign"]
 async fn after_the_ledger_confirmed() {
-    a_purchase_survives("saga.after_settle", "pm_test_ok").await;
+    a_purchase_survives("payment.after_settle", "pm_test_ok").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "campaign"]
 async fn after_the_provider_captured() {
-    a_purchase_survives("saga.after_capture", "pm_test_ok").await;
+    a_purchase_survives("payment.after_capture", "pm_test_ok").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "campaign"]
 async fn after_the_capture_is_written_down() {
-    a_purchase_survives("saga.after_tell", "pm_test_ok").await;
+    a_purchase_survives("payment.after_record", "pm_test_ok").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "campaign"]
 async fn after_a_lost_response_is_written_down() {
-    a_purchase_survives("saga.after_unknown", "pm_test_lost_answer").await;
+    a_purchase_survives("payment.after_unknown", "pm_test_lost_answer").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "campaign"]
 async fn after_the_reconciler_asked() {
-    a_purchase_survives("saga.after_look", "pm_test_lost_answer").await;
+    a_purchase_survives("payment.after_look", "pm_test_lost_answer").await;
 }
 
 /// A card is declined, and the node crashes before the ledger records it. The buyer keeps the seats, and nothing is reserved.
@@ -73,9 +73,9 @@ async fn after_the_reconciler_asked() {
 async fn after_a_decline() {
     let shop = Shop::open().await;
     let (hold, key) = (shop.hold(4).await, new_key());
-    shop.arm("saga.after_authorize").await;
+    shop.arm("payment.after_authorize").await;
     assert!(shop.try_pay(&hold, "pm_test_declined", &key).await.is_none());
-    shop.recover("saga.after_authorize").await;
+    shop.recover("payment.after_authorize").await;
     let held = shop.see_hold("the decline", &hold, |hold| hold["state"] == "active" && hold["payment"] == "failed").await;
     assert!(held["decline_code"].is_string(), "{held}");
     let _ = shop.pay(&hold, "pm_test_declined", &key).await.problem(402, "payment_declined");
@@ -105,12 +105,12 @@ async fn a_refund_survives(point: &str) {
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "campaign"]
 async fn after_a_refund_is_opened() {
-    a_refund_survives("saga.after_refund_begin").await;
+    a_refund_survives("payment.after_refund_begin").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn after_a_refund_is_sent() {
-    a_refund_survives("saga.after_refund_sent").await;
+    a_refund_survives("payment.after_refund_sent").await;
 }
 
 /// If an order is refunded completely before the capture, the reservation is cancelled instead, even if the node crashes in between.
@@ -119,7 +119,7 @@ async fn after_a_refund_is_sent() {
 async fn after_a_reservation_is_given_back() {
     let shop = Shop::open().await;
     let (hold, key) = (shop.hold(6).await, new_key());
-    shop.arm("saga.after_settle").await;
+    shop.arm("payment.after_settle").await;
     assert!(shop.try_pay(&hold, "pm_test_ok", &key).await.is_none());
     shop.cluster.provider().kill();
     // The capture may have reached the provider already. The money is refunded then. Both results are correct.
@@ -129,7 +129,7 @@ async fn after_a_reservation_is_given_back() {
     let order = shop.pay(&hold, "pm_test_ok", &key).await.expect(200);
     let order = shop::id(&order);
     let _ = shop.coordinator.post(&format!("/order/{order}/cancel"), &json!({"reason": "a mistake"})).await.expect(201);
-    shop.arm("saga.after_void").await;
+    shop.arm("payment.after_void").await;
     shop.cluster.provider().spawn().expect("the provider starts");
     let ended = shop::eventually("the reservation's end", super::TIMEOUT, async || {
         if shop.cluster.has_died(1) {
@@ -153,9 +153,9 @@ async fn after_an_attempt_is_cancelled() {
     let hold = shop.hold(7).await;
     let waits = shop.pay(&hold, "pm_test_3ds", &new_key()).await.expect(202);
     assert_eq!(waits["payment"], "requires_action");
-    shop.arm("saga.after_cancel").await;
+    shop.arm("payment.after_cancel").await;
     let _ = shop.coordinator.post_to_dying(&format!("/event/{}/cancel", shop.event), &new_key(), &json!({})).await;
-    shop.recover("saga.after_cancel").await;
+    shop.recover("payment.after_cancel").await;
     let held = shop.see_hold("the end of the hold", &hold, |hold| hold["state"] == "revoked").await;
     let there = shop.at_provider(held["order"].as_str().expect("an order")).await;
     assert_eq!((&there["status"], &there["captured"]), (&json!("canceled"), &json!(0)));
@@ -173,9 +173,9 @@ async fn after_orders_of_a_cancelled_event_are_refunded() {
     for order in &orders {
         shop.captured(order).await;
     }
-    shop.arm("saga.after_refund_next").await;
+    shop.arm("payment.after_refund_next").await;
     let _ = shop.coordinator.post_to_dying(&format!("/event/{}/cancel", shop.event), &new_key(), &json!({})).await;
-    shop.recover("saga.after_refund_next").await;
+    shop.recover("payment.after_refund_next").await;
     let path = format!("/event/{}/sale", shop.event);
     let sale = shop::eventually("all refunds", super::TIMEOUT, async || {
         let sale = shop.coordinator.try_get(&path).await.ok()?.body;

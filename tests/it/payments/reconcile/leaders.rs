@@ -10,17 +10,17 @@ use super::{PRICE, Shop, TIMEOUT};
 
 /// Crash points of a purchase, with the payment method.
 const PURCHASE: [(&str, &str); 7] = [
-    ("saga.after_pay_begin", "pm_test_ok"),
-    ("saga.after_authorize", "pm_test_ok"),
-    ("saga.after_settle", "pm_test_ok"),
-    ("saga.after_capture", "pm_test_ok"),
-    ("saga.after_tell", "pm_test_ok"),
-    ("saga.after_unknown", "pm_test_lost_answer"),
-    ("saga.after_look", "pm_test_lost_answer"),
+    ("payment.after_pay_begin", "pm_test_ok"),
+    ("payment.after_authorize", "pm_test_ok"),
+    ("payment.after_settle", "pm_test_ok"),
+    ("payment.after_capture", "pm_test_ok"),
+    ("payment.after_record", "pm_test_ok"),
+    ("payment.after_unknown", "pm_test_lost_answer"),
+    ("payment.after_look", "pm_test_lost_answer"),
 ];
 
 /// Crash points of a refund.
-const REFUND: [&str; 2] = ["saga.after_refund_begin", "saga.after_refund_sent"];
+const REFUND: [&str; 2] = ["payment.after_refund_begin", "payment.after_refund_sent"];
 
 impl Shop {
     /// Arms a crash point for the next node that reaches it. Moves the clients to the leader of the event's group.
@@ -89,7 +89,7 @@ async fn another_leader_completes_the_operation() {
 async fn a_cancelled_event(shop: &mut Shop) {
     let hold = shop.hold(15).await;
     let _ = shop.pay(&hold, "pm_test_3ds", &new_key()).await.expect(202);
-    let point = "saga.after_cancel";
+    let point = "payment.after_cancel";
     shop.arm_leader(point).await;
     let _ = shop.coordinator.post_to_dying(&format!("/event/{}/cancel", shop.event), &new_key(), &json!({})).await;
     let dead = shop.leave(point).await;
