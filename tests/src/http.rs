@@ -141,7 +141,10 @@ impl Client {
         loop {
             let Some(copy) = request.try_clone() else { return self.send_once(request).await };
             match self.send_once(copy).await {
-                Ok(reply) if reply.is_undecided() && since.elapsed() < TIMEOUT => eprintln!("retrying after: {}", reply.text),
+                Ok(reply) if reply.is_undecided() => {
+                    assert!(since.elapsed() < TIMEOUT, "still undecided; a test that expects this sends only once: {}", reply.text);
+                    eprintln!("retrying after: {}", reply.text);
+                }
                 Err(error) if !is_lost => {
                     eprintln!("retrying after: {error:?}");
                     is_lost = true;

@@ -57,7 +57,7 @@ async fn without_a_majority_reads_continue_and_bookings_are_refused() {
     let many = somebody.post("/event/availability", &json!({"events": [event]})).await.expect(200);
     assert_eq!((&many["data"][0]["event"], &many["data"][0]["availability"]), (&event.as_str().into(), &"available".into()));
     // A load balancer can tell that the node still serves reads, even after a restart without a quorum.
-    let _ = somebody.get("/readyz").await.problem(503, "not_ready");
+    let _ = somebody.try_get("/readyz").await.expect("a response").problem(503, "not_ready");
     let _ = somebody.get("/readyz/reads").await.expect(200);
     cluster.kill(1);
     cluster.spawn(1).expect("the node starts again");

@@ -97,7 +97,7 @@ async fn a_dead_node_is_taken_out(cluster: &Cluster, event: &str) {
     };
     shop::eventually("node 3 to say so", SOON, told).await;
     assert!(!cluster.is_ready(3));
-    let _ = cluster.anonymous_client(3).get("/readyz/reads").await.problem(503, "not_ready");
+    let _ = cluster.anonymous_client(3).try_get("/readyz/reads").await.expect("a response").problem(503, "not_ready");
     let refused = shop::try_hold(&cluster.client(3, Role::Customer), event, &[3]).await.expect("a response");
     assert_eq!(refused.status, 503, "{}", refused.text);
     let _ = shop::buy(&cluster.client(1, Role::Customer), event, 3).await;
