@@ -4,6 +4,7 @@ use std::path::PathBuf;
 use std::process::Command;
 
 use boxoffice_tests::binary::{boxoffice, source_tree};
+use boxoffice_tests::budget::{Load, permit};
 use boxoffice_tests::cluster::{Cluster, Options, has_program, skip};
 use boxoffice_tests::people::{PASSWORD, organiser};
 
@@ -40,16 +41,28 @@ fn browser_tests() -> Option<PathBuf> {
     None
 }
 
-/// One test with one cluster, so that only one browser runs at a time. Its node holds only the catalog, so it needs the others for nearly
-/// everything. `web/README.md` explains the variables.
 #[tokio::test]
-async fn the_shop_works_in_a_browser() {
-    let Some(folder) = browser_tests() else { return };
+async fn a_guest_buys_in_a_browser() {
+    let report = run_scenarios("browser:purchase").await;
+    assert!(report.is_none_or(|report| report.contains("pass 1\n")), "the name of the scenario has changed");
+}
+
+#[tokio::test]
+#[ignore = "campaign"]
+async fn shop_console_and_gate_work_in_a_browser() {
+    run_scenarios("browser").await;
+}
+
+/// Runs a script of `web/package.json`, and returns its output unless it is skipped. The browser's node holds only the catalog, so it needs
+/// the others for nearly everything. `web/README.md` explains the variables.
+async fn run_scenarios(script: &str) -> Option<String> {
+    let folder = browser_tests()?;
+    let _permit = permit(Load::Heavy);
     let cluster = Cluster::start(Options::with_catalog_apart()).expect("the cluster starts");
     let (_, staff) = organiser(&cluster, 1).await;
     let others = [2, 3].map(|node| cluster.pid(node).expect("the node runs").to_string());
     let output = Command::new("npm")
-        .args(["run", "browser", "--silent"])
+        .args(["run", script, "--silent"])
         .current_dir(folder)
         .env("BASE_URL", cluster.url(1))
         .env("SANDBOX_URL", cluster.provider().url())
@@ -64,4 +77,5 @@ async fn the_shop_works_in_a_browser() {
     let (out, err) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
     assert!(output.status.success(), "{out}\n{err}");
     println!("{out}");
+    Some(out.into_owned())
 }

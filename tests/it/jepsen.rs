@@ -1,6 +1,7 @@
 //! Tests of the fault tests: a correct cluster passes, and a planted bug is found.
 
-use std::collections::BTreeSet;
+mod planted;
+
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -9,7 +10,7 @@ use ::jepsen::nemesis::Fault;
 use ::jepsen::net::Net;
 use ::jepsen::run::{Outcome, Plan, run};
 use ::jepsen::workload::Workload;
-use boxoffice_tests::budget::permit;
+use boxoffice_tests::budget::{Load, permit};
 use boxoffice_tests::{binary, cluster};
 
 fn plan(workload: Workload, faults: &[Fault], bug: Option<&str>) -> (tempfile::TempDir, Plan) {
@@ -35,28 +36,6 @@ fn plan(workload: Workload, faults: &[Fault], bug: Option<&str>) -> (tempfile::T
     (folder, plan)
 }
 
-/// Plants a bug, and expects one of these anomalies. On a busy machine, a run can miss the bug, so up to two longer ones follow.
-async fn assert_found(workload: Workload, faults: &[Fault], bug: &str, expected: &[&str]) {
-    assert_found_in(|plan| plan, workload, faults, bug, expected).await;
-}
-
-/// Like [`assert_found`], with a change of the plan.
-async fn assert_found_in(change: fn(Plan) -> Plan, workload: Workload, faults: &[Fault], bug: &str, expected: &[&str]) {
-    let mut others = BTreeSet::new();
-    for attempt in 1..=3_u32 {
-        let (_folder, plan) = plan(workload, faults, Some(bug));
-        let plan = change(plan);
-        let (seed, time, fault_lasts) = (plan.seed + u64::from(attempt - 1), plan.time * attempt, plan.fault_lasts * attempt);
-        let plan = Plan { time, seed, fault_lasts, ..plan };
-        let anomalies = run(&plan).await.expect("the run comes to its end").verdict.anomalies;
-        if anomalies.iter().any(|anomaly| expected.contains(&anomaly.name.as_str())) {
-            return;
-        }
-        others.extend(anomalies.into_iter().map(|anomaly| anomaly.name));
-    }
-    panic!("three runs with {bug} found none of {expected:?}, only {others:?}");
-}
-
 fn assert_good(outcome: &Outcome, plan: &Plan) {
     let verdict = &outcome.verdict;
     assert!(verdict.is_valid() && outcome.ok > 20, "{outcome:#?}");
@@ -71,7 +50,7 @@ fn assert_good(outcome: &Outcome, plan: &Plan) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_good_cluster_passes_kills_and_partitions() {
-    let _permit = permit();
+    let _permit = permit(Load::Heavy);
     let (_folder, plan) = plan(Workload::Seat, &[Fault::KillLeader, Fault::IsolateLeader], None);
     let outcome = run(&plan).await.expect("the run comes to its end");
     assert_good(&outcome, &plan);
@@ -80,7 +59,7 @@ async fn a_good_cluster_passes_kills_and_partitions() {
 
 /// Sells seats for money while each of these faults is injected at least once, unless the machine is slow.
 async fn assert_sale_survives(faults: &[Fault]) {
-    let _permit = permit();
+    let _permit = permit(Load::Heavy);
     let (_folder, plan) = plan(Workload::Sale, faults, None);
     let plan = Plan { time: Duration::from_secs(4 + 5 * faults.len() as u64), ..plan };
     let outcome = run(&plan).await.expect("the run comes to its end");
@@ -97,7 +76,7 @@ async fn orders_match_the_providers_ledger_after_kills_and_faults_of_the_provide
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "campaign"]
 async fn money_and_tickets_follow_the_provider_through_errors_refunds_disputes_and_failovers() {
-    let _permit = permit();
+    let _permit = permit(Load::Heavy);
     let money = [Fault::ProviderErrors, Fault::ForgottenKeys, Fault::FailedRefunds, Fault::ProviderRefunds, Fault::Disputes];
     let (_folder, plan) = plan(Workload::Sale, &[&money[..], &[Fault::KillLeader, Fault::Halves]].concat(), None);
     let plan = Plan { time: Duration::from_secs(32), clients: 24, fault_pause: Duration::from_secs(5), ..plan };
@@ -124,7 +103,7 @@ async fn everything_acknowledged_survives_a_power_cut() {
 /// Sells seats while past events are archived, read and refunded, and each of these faults is injected, unless the machine is slow. A run
 /// is only valid if archived orders were read and refunded, so a slow machine gets a second, longer one.
 async fn assert_archive_survives(faults: &[Fault]) {
-    let _permit = permit();
+    let _permit = permit(Load::Heavy);
     for factor in [1, 3] {
         let (_folder, plan) = plan(Workload::Sale, &[&[Fault::ArchiveNow], faults].concat(), None);
         let (fault_lasts, time) = (Duration::from_millis(1500), Duration::from_secs(4 + 4 * faults.len() as u64));
@@ -165,7 +144,7 @@ async fn archived_orders_survive_a_replaced_node() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "campaign"]
 async fn a_cluster_grows_to_two_shards_during_a_sale_while_leaders_are_killed() {
-    let _permit = permit();
+    let _permit = permit(Load::Heavy);
     let (_folder, plan) = plan(Workload::Sale, &[Fault::Grow, Fault::KillLeader], None);
     // The sale and the kills go on until the cluster has grown, and no time remains to go back.
     let plan = Plan { time: Duration::from_secs(3), clients: 6, rate: 15.0, fault_pause: Duration::from_secs(4), ..plan };
@@ -180,7 +159,7 @@ async fn a_cluster_grows_to_two_shards_during_a_sale_while_leaders_are_killed() 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "campaign"]
 async fn tickets_have_one_owner_and_admit_once_during_failovers() {
-    let _permit = permit();
+    let _permit = permit(Load::Heavy);
     let (_folder, plan) = plan(Workload::Ticket, &[Fault::KillLeader, Fault::CrashPoint], None);
     let outcome = run(&plan).await.expect("the run comes to its end");
     assert_good(&outcome, &plan);
@@ -190,7 +169,7 @@ async fn tickets_have_one_owner_and_admit_once_during_failovers() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "campaign"]
 async fn live_maps_match_the_ledger_on_every_node() {
-    let _permit = permit();
+    let _permit = permit(Load::Heavy);
     let (_folder, plan) = plan(Workload::Live, &[Fault::Kill, Fault::SlowLinks], None);
     let outcome = run(&plan).await.expect("the run comes to its end");
     assert_good(&outcome, &plan);
@@ -200,7 +179,7 @@ async fn live_maps_match_the_ledger_on_every_node() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "campaign"]
 async fn people_keep_their_places_in_queues_during_failovers() {
-    let _permit = permit();
+    let _permit = permit(Load::Heavy);
     let (_folder, plan) = plan(Workload::Queue, &[Fault::KillLeader, Fault::PauseLeader], None);
     // The first list is closed after 15 s, and then people enter.
     let plan = Plan { time: Duration::from_secs(24), ..plan };
@@ -208,63 +187,4 @@ async fn people_keep_their_places_in_queues_during_failovers() {
     assert_good(&outcome, &plan);
     let count = |name: &str| outcome.verdict.counts[name];
     assert!(count("draws that were recomputed") > 0 && count("people who entered from queues") > 1, "{outcome:#?}");
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "campaign"]
-async fn people_who_enter_with_the_number_of_somebody_else_are_found() {
-    let _permit = permit();
-    assert_found(Workload::Queue, &[], "number-not-checked", &["entered_without_place"]).await;
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "campaign"]
-async fn an_acknowledged_release_without_effect_is_found() {
-    let _permit = permit();
-    assert_found(Workload::Seat, &[], "ack-before-commit", &["not_linearizable"]).await;
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "campaign"]
-async fn forgotten_keys_are_found() {
-    let _permit = permit();
-    assert_found(Workload::Idempotency, &[], "forget-idempotency", &["unexpected_answer"]).await;
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "campaign"]
-async fn stale_linearizable_reads_are_found() {
-    let _permit = permit();
-    assert_found(
-        Workload::Seat,
-        &[Fault::IsolateLeader, Fault::SlowLinks],
-        "stale-reads,read-without-quorum",
-        &["stale_read", "not_linearizable"],
-    )
-    .await;
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "campaign"]
-async fn a_lost_write_that_is_reported_as_not_executed_is_found() {
-    let _permit = permit();
-    // The links keep the forwarded holds until their senders have given up, and deliver them after the partition.
-    let on_shards = |plan| Plan { shards: 2, fault_lasts: Duration::from_secs(4), ..plan };
-    assert_found_in(on_shards, Workload::Seat, &[Fault::IsolateShard], "lost-write-is-503", &["not_linearizable"]).await;
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "campaign"]
-async fn writes_without_a_sync_are_found() {
-    if let Some(why) = Disk::why_unavailable() {
-        return cluster::skip("root", &format!("{why}; run it as root, with e2fsprogs installed"));
-    }
-    let _permit = permit();
-    let (_folder, plan) = plan(Workload::Seat, &[Fault::PowerCutAll], Some("skip-fsync"));
-    // Without its synced data, the cluster loses sales or does not start again. A failure before the first fault proves nothing.
-    let before_faults = ["cannot start the cluster", "cannot prepare the workload"];
-    match run(&plan).await {
-        Ok(outcome) => assert!(!outcome.verdict.is_valid(), "{outcome:#?}"),
-        Err(error) => assert!(!before_faults.contains(&error.to_string().as_str()), "{error:#}"),
-    }
 }

@@ -9,6 +9,7 @@ use boxoffice_tests::http::Client;
 /// Three nodes that no test kills.
 pub fn cluster() -> &'static Cluster {
     static CLUSTER: OnceLock<Cluster> = OnceLock::new();
+    boxoffice_tests::budget::start_stopwatch();
     CLUSTER.get_or_init(|| {
         let options = Options {
             environment: vec![("BOXOFFICE_LOG", "info,boxoffice::requests=debug".into())],

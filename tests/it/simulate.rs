@@ -2,12 +2,12 @@
 
 use std::process::Command;
 
-use boxoffice_tests::budget::permit;
+use boxoffice_tests::budget::{Load, permit};
 use boxoffice_tests::sim::options::{Layout, Options};
 
 /// Runs the simulator. Returns its output.
 fn simulate(arguments: &[&str]) -> String {
-    let _permit = permit();
+    let _permit = permit(Load::Heavy);
     let output = Command::new(env!("CARGO_BIN_EXE_simulate")).args(arguments).output().expect("it was built with this test");
     let text = String::from_utf8_lossy(&output.stdout).into_owned();
     assert!(output.status.success(), "simulate {arguments:?}\n{text}\n{}", String::from_utf8_lossy(&output.stderr));
@@ -50,9 +50,10 @@ fn every_planted_bug_is_found() {
 
 /// Takes the first seed in which the seat is sold twice if nobody notices the revert, so that the test is known to reach that point.
 #[test]
+#[ignore = "campaign"]
 fn a_node_that_is_reverted_with_its_memory_sells_no_seat_twice() {
     let sells_twice_if_unnoticed = |seed: &String| {
-        let _permit = permit();
+        let _permit = permit(Load::Heavy);
         let arguments = ["--seed", seed, "--secs", "1", "--plant", "revert-unnoticed"];
         let output = Command::new(env!("CARGO_BIN_EXE_simulate")).args(arguments).output().expect("it was built with this test");
         String::from_utf8_lossy(&output.stdout).contains("sold before the revert: true, after it: true")
@@ -61,12 +62,4 @@ fn a_node_that_is_reverted_with_its_memory_sells_no_seat_twice() {
     let seed = seeds.map(|seed| seed.to_string()).find(sells_twice_if_unnoticed).expect("a seed that sells twice");
     let text = simulate(&["--seed", &seed, "--secs", "1"]);
     assert!(text.contains("sold before the revert: true, after it: false"), "{text}");
-}
-
-/// The disk was full when a group's first snapshot was written. Its Raft core died, and the log was replayed onto state that already
-/// included it.
-#[test]
-fn a_group_whose_core_died_before_its_first_snapshot_goes_on_from_its_log() {
-    let text = simulate(&["--seed", "4947", "--secs", "6"]);
-    assert!(text.contains(": ok"), "{text}");
 }

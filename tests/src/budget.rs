@@ -2,24 +2,33 @@
 //! without any fault. Tests without processes need no permit.
 
 use std::cell::RefCell;
+use std::fs::File;
+use std::io::Write;
 use std::sync::{Arc, Condvar, Mutex, PoisonError, Weak};
 use std::thread::available_parallelism;
+use std::time::Instant;
 
-/// The number of cores per test with a cluster of unoptimised nodes.
-const CORES_PER_PERMIT: usize = 1;
+/// What a test needs, in quarters of a core.
+#[derive(Clone, Copy)]
+pub enum Load {
+    /// A cluster that gets one request after another, and mostly waits for timers.
+    Light = 2,
+    /// Fault tests, the simulator, a browser, or a load generator.
+    Heavy = 4,
+}
 
-static RUNNING: Mutex<usize> = Mutex::new(0);
+static USED: Mutex<usize> = Mutex::new(0);
 static ENDED: Condvar = Condvar::new();
 
 /// The permit to run processes. Dropping it lets the next test start.
-pub struct Permit(());
+pub struct Permit(Load);
 
 /// Waits for a permit. A test that already has one gets the same again, so that it can run several clusters.
-pub fn permit() -> Arc<Permit> {
+pub fn permit(load: Load) -> Arc<Permit> {
     thread_local!(static HELD: RefCell<Weak<Permit>> = const { RefCell::new(Weak::new()) });
     HELD.with_borrow_mut(|held| {
         held.upgrade().unwrap_or_else(|| {
-            let permit = Arc::new(Permit::acquire());
+            let permit = Arc::new(Permit::acquire(load));
             *held = Arc::downgrade(&permit);
             permit
         })
@@ -27,17 +36,38 @@ pub fn permit() -> Arc<Permit> {
 }
 
 impl Permit {
-    fn acquire() -> Self {
-        let most = available_parallelism().map_or(1, |cores| cores.get().div_ceil(CORES_PER_PERMIT));
-        let running = RUNNING.lock().unwrap_or_else(PoisonError::into_inner);
-        *ENDED.wait_while(running, |running| *running >= most).unwrap_or_else(PoisonError::into_inner) += 1;
-        Self(())
+    fn acquire(load: Load) -> Self {
+        // Light tests must not overtake a heavy one that waits.
+        static TURN: Mutex<()> = Mutex::new(());
+        let _turn = TURN.lock().unwrap_or_else(PoisonError::into_inner);
+        let capacity = 4 * available_parallelism().map_or(1, usize::from);
+        let used = USED.lock().unwrap_or_else(PoisonError::into_inner);
+        *ENDED.wait_while(used, |used| *used + load as usize > capacity).unwrap_or_else(PoisonError::into_inner) += load as usize;
+        start_stopwatch();
+        Self(load)
     }
 }
 
 impl Drop for Permit {
     fn drop(&mut self) {
-        *RUNNING.lock().unwrap_or_else(PoisonError::into_inner) -= 1;
+        *USED.lock().unwrap_or_else(PoisonError::into_inner) -= self.0 as usize;
         ENDED.notify_one();
+    }
+}
+
+/// Measures this test from the first call to its end, and appends `SECONDS NAME` to the file that `TEST_TIMES` names.
+pub fn start_stopwatch() {
+    thread_local!(static STOPWATCH: Stopwatch = Stopwatch(Instant::now(), std::thread::current().name().map(str::to_owned)));
+    STOPWATCH.with(|_| ());
+}
+
+struct Stopwatch(Instant, Option<String>);
+
+impl Drop for Stopwatch {
+    fn drop(&mut self) {
+        if let (Some(path), Some(test)) = (std::env::var_os("TEST_TIMES"), &self.1) {
+            let line = format!("{:6.1} {test}\n", self.0.elapsed().as_secs_f64());
+            let _ = File::options().create(true).append(true).open(path).and_then(|mut file| file.write_all(line.as_bytes()));
+        }
     }
 }

@@ -27,7 +27,7 @@ use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::{EventId, UserId};
 use boxoffice_tls::issue::Folder;
 
-use crate::budget::{Permit, permit};
+use crate::budget::{Load, Permit, permit};
 use crate::certificates::{self, url};
 use crate::http::Client;
 use crate::ports::ports_of;
@@ -88,7 +88,7 @@ impl Cluster {
 
     /// Waits for a [`permit`] and writes the configurations, but starts no process.
     pub fn prepare(options: Options) -> anyhow::Result<Self> {
-        let permit = (!options.is_shared).then(permit);
+        let permit = (!options.is_shared).then(|| permit(Load::Light));
         let folder = match &options.folder {
             Some(folder) => folder.clone(),
             None => tempfile::Builder::new().prefix("cluster-").tempdir_in(binary::scratch())?.keep(),

@@ -4,12 +4,14 @@
 use std::process::Command;
 
 use boxoffice_tests::binary;
+use boxoffice_tests::budget::{Load, permit};
 use serde_json::Value;
 
 use crate::shared::cluster;
 
 #[test]
 fn all_seats_are_sold_and_checked() {
+    let _permit = permit(Load::Heavy);
     let record = binary::scratch().join(format!("sale-{}.jsonl", std::process::id()));
     for (mode, payment, pricing) in [("closed", "free", "fixed"), ("open", "test", "demand")] {
         let output = Command::new(binary::boxoffice())
@@ -43,7 +45,9 @@ fn all_seats_are_sold_and_checked() {
 }
 
 #[test]
+#[ignore = "campaign"]
 fn an_overload_is_measured() {
+    let _permit = permit(Load::Heavy);
     let output = Command::new(binary::boxoffice())
         .args(["bench", "overload", "--seats", "5000", "--clients", "2", "--warm-up", "0", "--seconds", "1", "--rounds", "1"])
         .args(["--output", "json", "--config"])
@@ -57,7 +61,9 @@ fn an_overload_is_measured() {
 }
 
 #[test]
+#[ignore = "campaign"]
 fn pages_are_read_beside_a_bare_handler() {
+    let _permit = permit(Load::Heavy);
     let output = Command::new(binary::boxoffice())
         .args(["bench", "read", "--seats", "500", "--clients", "4", "--rounds", "3", "--millis", "200", "--output", "json", "--config"])
         .arg(cluster().config(1))
@@ -75,7 +81,9 @@ fn pages_are_read_beside_a_bare_handler() {
 }
 
 #[test]
+#[ignore = "campaign"]
 fn live_maps_and_mixed_loads_are_measured() {
+    let _permit = permit(Load::Heavy);
     let run = |args: &[&str]| {
         let mut command = Command::new(binary::boxoffice());
         command.arg("bench").args(args).args(["--output", "json", "--config"]).arg(cluster().config(1));
@@ -110,7 +118,9 @@ fn benchmarks_warn_once_in_a_build_that_is_not_optimised() {
 }
 
 #[test]
+#[ignore = "campaign"]
 fn the_costs_of_past_events_are_measured() {
+    let _permit = permit(Load::Heavy);
     let words = ["bench", "archive", "--tickets", "1000", "--orders", "20", "--output", "json", "--config"];
     let output = Command::new(binary::boxoffice()).args(words).arg(cluster().config(1)).output().expect("the command runs");
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
@@ -121,7 +131,7 @@ fn the_costs_of_past_events_are_measured() {
 #[test]
 #[ignore = "campaign"]
 fn the_busiest_of_six_nodes_applies_about_half_of_the_bookings() {
-    let _permit = boxoffice_tests::budget::permit();
+    let _permit = permit(Load::Heavy);
     let mut command = Command::new(binary::boxoffice());
     let output = command.args(["bench", "scale", "--nodes", "6", "--orders", "240"]).env("TMPDIR", binary::scratch()).output();
     let output = output.expect("the command runs");

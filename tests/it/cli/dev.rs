@@ -7,7 +7,7 @@ use std::process::{Child, Command, Stdio};
 use std::sync::mpsc;
 use std::time::{Duration, Instant};
 
-use boxoffice_tests::budget::permit;
+use boxoffice_tests::budget::{Load, permit};
 use boxoffice_tests::http::{self, Client};
 use boxoffice_tests::process::{self, Signal};
 use boxoffice_tests::{binary, requirements, shop};
@@ -89,7 +89,7 @@ fn data_in_another_format_is_refused_before_anything_is_written() {
 
 #[tokio::test]
 async fn dev_puts_events_on_sale_and_finds_its_data_again() {
-    let _permit = permit();
+    let _permit = permit(Load::Heavy);
     let folder = tempfile::Builder::new().prefix("dev-").tempdir_in(binary::scratch()).expect("a folder");
     let dev = Dev::start(folder.path());
     assert_eq!(dev.ready["ready"], true);

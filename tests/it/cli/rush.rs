@@ -4,7 +4,7 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::sync::{Mutex, PoisonError};
 
-use boxoffice_tests::budget::permit;
+use boxoffice_tests::budget::{Load, permit};
 use boxoffice_tests::{binary, process};
 use serde_json::Value;
 
@@ -17,7 +17,7 @@ const CHECKS: [&str; 12] =
 #[test]
 #[ignore = "campaign"]
 fn an_on_sale_passes_every_check_although_a_leader_is_killed() {
-    let _permit = permit();
+    let _permit = permit(Load::Heavy);
     let folder = tempfile::Builder::new().prefix("rush-").tempdir_in(binary::scratch()).expect("a folder");
     let report = folder.path().join("report.html");
     let fault = "kill-leader@join:50%";
@@ -38,7 +38,7 @@ fn an_on_sale_passes_every_check_although_a_leader_is_killed() {
 #[test]
 #[ignore = "campaign"]
 fn touts_who_get_further_turns_stay_within_the_limit() {
-    let _permit = permit();
+    let _permit = permit(Load::Heavy);
     let folder = tempfile::Builder::new().prefix("rush-").tempdir_in(binary::scratch()).expect("a folder");
     let run = rush(folder.path(), &["--people", "200", "--seats", SEATS, "--speed", "300"]);
     let count = |name: &str| run["touts"][name].as_u64().expect("a number");

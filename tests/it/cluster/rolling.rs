@@ -4,6 +4,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use boxoffice_ledger::command::Role;
+use boxoffice_tests::budget::{Load, permit};
 use boxoffice_tests::check;
 use boxoffice_tests::cluster::Cluster;
 use boxoffice_tests::shop::{self, Terms};
@@ -41,6 +42,7 @@ pub async fn buy_on(cluster: &Cluster, event: &str, enough: &AtomicBool, bought:
 #[test]
 #[ignore = "campaign"]
 fn a_rolling_restart_fails_no_purchase() {
+    let _permit = permit(Load::Heavy);
     let cluster = own_cluster();
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     let event = runtime.block_on(shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(SEATS)));

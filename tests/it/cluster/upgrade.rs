@@ -4,6 +4,7 @@
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use boxoffice_ledger::command::Role;
+use boxoffice_tests::budget::{Load, permit};
 use boxoffice_tests::check;
 use boxoffice_tests::cluster::Cluster;
 use boxoffice_tests::http::{Client, TIMEOUT, new_key};
@@ -94,6 +95,7 @@ impl Stage<'_> {
 
 #[test]
 fn new_features_are_used_once_all_nodes_support_them() {
+    let _permit = permit(Load::Heavy);
     let cluster = own_cluster();
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     let coordinator = cluster.client(1, Role::Coordinator);

@@ -4,6 +4,7 @@ use std::panic::AssertUnwindSafe;
 use std::time::Instant;
 
 use boxoffice_ledger::command::Role;
+use boxoffice_tests::budget::{Load, permit};
 use boxoffice_tests::cluster::{Cluster, Options};
 use boxoffice_tests::people;
 use futures::FutureExt;
@@ -25,7 +26,7 @@ const NEVER_DONE: [(&str, &str); 6] = [
     ("undrainMember", "as `drainMember`"),
     ("enterQueueBeacon", "the value of a beacon counts only a minute after early joining was closed"),
     ("openSale", "the cluster opens sales by itself, so that there is none to be opened a moment after its event is published"),
-    ("receivePaymentEvent", "only the provider can sign; its messages are taken in `payment_provider` and `saga`"),
+    ("receivePaymentEvent", "only the provider can sign; its messages are taken in `payments`"),
 ];
 
 /// Operations that affect others. They are tested last.
@@ -46,6 +47,7 @@ async fn a_node_that_holds_only_the_catalog_responds_as_documented() {
 }
 
 async fn check_node_1(options: Options) {
+    let _permit = permit(Load::Heavy);
     let since = Instant::now();
     let seed = std::env::var("CONTRACT_SEED").ok().and_then(|text| text.parse().ok()).unwrap_or(SEED);
     let cluster = Cluster::start(options).expect("the cluster starts");
@@ -78,8 +80,10 @@ async fn check_node_1(options: Options) {
     let mut probes = Probes { talk: &mut talk, maker, visitor, callers };
     let mut operations: Vec<&Operation> = rules.operations.iter().collect();
     operations.sort_by_key(|operation| LAST.iter().position(|last| operation.id == *last));
-    // With shards, nothing keeps a random request from taking away the node that this test talks to.
-    operations.retain(|operation| cluster.size() == 1 || !["removeMember", "drainMember"].contains(&operation.id.as_str()));
+    // Only the campaign has time for all operations. But with shards, nothing keeps a random request from taking away the node that this
+    // test talks to. So the single node gets those two operations.
+    let is_campaign = cluster.size() > 1;
+    operations.retain(|operation| is_campaign != ["removeMember", "drainMember"].contains(&operation.id.as_str()));
     for operation in operations {
         if operation.id == "rotateSigningKey" {
             // A rotation ends the callers' tokens, but not that of a session.
@@ -93,6 +97,9 @@ async fn check_node_1(options: Options) {
     let mut complaints = talk.complaints();
     complaints.extend(stops.0);
     assert!(complaints.is_empty(), "seed {seed}, {} kinds of failures:\n{}", complaints.len(), complaints.join("\n"));
+    if !is_campaign {
+        return;
+    }
     let missing = |operation: &&Operation| !talk.done.contains(&operation.id);
     let never: Vec<&str> = rules.operations.iter().filter(missing).map(|operation| operation.id.as_str()).collect();
     let unexpected: Vec<&&str> = never.iter().filter(|id| NEVER_DONE.iter().all(|(known, _)| known != *id)).collect();

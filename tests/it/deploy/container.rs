@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::Arc;
 
+use boxoffice_tests::budget::{Load, permit};
 use boxoffice_tests::budget::{Permit, permit};
 use boxoffice_tests::{binary, requirements};
 use serde_json::Value;
@@ -97,7 +98,7 @@ impl Engine {
             requirements::skip("root", "containers need root, iproute2, util-linux and curl");
             return None;
         }
-        let (permit, folder) = (permit(), tempfile::tempdir_in(binary::scratch()).expect("a folder"));
+        let (permit, folder) = (permit(Load::Light), tempfile::tempdir_in(binary::scratch()).expect("a folder"));
         fs::create_dir(folder.path().join("root")).expect("a folder");
         let bridge = network(folder.path());
         configure(&bridge, "ip link add bridge0 type bridge; ip link set bridge0 up");

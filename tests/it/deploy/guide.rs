@@ -4,7 +4,7 @@
 use std::fs;
 use std::process::Command;
 
-use boxoffice_tests::budget::permit;
+use boxoffice_tests::budget::{Load, permit};
 use boxoffice_tests::http::TIMEOUT;
 use boxoffice_tests::mail_server::MailServer;
 use boxoffice_tests::moto::Moto;
@@ -47,7 +47,7 @@ async fn the_production_guide_leads_to_a_sold_ticket() {
     if !balancer::is_installed("haproxy") {
         return;
     }
-    let (_permit, scratch) = (permit(), tempfile::tempdir_in(binary::scratch()).expect("a folder"));
+    let (_permit, scratch) = (permit(Load::Light), tempfile::tempdir_in(binary::scratch()).expect("a folder"));
     let (folder, mail) = (scratch.path(), MailServer::start(0).await.expect("a mail server"));
     let Some(moto) = Moto::start(folder).await else { return };
     let s3 = moto.create_bucket("tickets").await.endpoint.expect("an address");

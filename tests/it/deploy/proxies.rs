@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicBool, AtomicU32, Ordering::Relaxed};
 
 use boxoffice_cluster_config::file::Limits;
 use boxoffice_ledger::command::Role;
+use boxoffice_tests::budget::{Load, permit};
 use boxoffice_tests::cluster::{Cluster, Options};
 use boxoffice_tests::http::{Client, Reply, TIMEOUT, new_key};
 use boxoffice_tests::people;
@@ -30,12 +31,14 @@ const ROLLS: usize = 3;
 #[test]
 #[ignore = "campaign"]
 fn haproxy_hides_restarts_and_outages() {
+    let _permit = permit(Load::Heavy);
     examine("haproxy");
 }
 
 #[test]
 #[ignore = "campaign"]
 fn nginx_hides_restarts_and_outages_and_caches_only_what_is_public() {
+    let _permit = permit(Load::Heavy);
     examine("nginx");
 }
 

@@ -10,7 +10,7 @@ use boxoffice_ledger::ids::{EventId, PersonId, Slot, UserId};
 use boxoffice_ledger::model::plan::SeatIndex;
 use boxoffice_ledger::model::queue::{Identity, QueueAction};
 use boxoffice_node::testing::sim::{Idle, Node};
-use boxoffice_tests::budget::permit;
+use boxoffice_tests::budget::{Load, permit};
 use boxoffice_tests::http::TIMEOUT;
 use boxoffice_tests::shop::eventually;
 use boxoffice_tests::sim::client::{context, fresh_request};
@@ -47,7 +47,7 @@ fn a_node_that_is_behind_does_not_put_a_used_place_on_the_waiting_list() {
 }
 
 fn in_a_cluster(test: impl AsyncFnOnce(&World) + Send + 'static) {
-    let _permit = permit();
+    let _permit = permit(Load::Light);
     let thread = std::thread::Builder::new().stack_size(STACK_BYTES).spawn(|| {
         let dir = tempfile::tempdir().expect("a folder");
         let idle = Arc::new(Idle::new(dir.path()).expect("the shared parts of the nodes"));
