@@ -4,6 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use axum::http::{HeaderMap, HeaderName, HeaderValue};
+use boxoffice_ledger::ids::Hex;
 use boxoffice_ledger::time::Timestamp;
 
 use crate::auth::Tokens;
@@ -99,7 +100,7 @@ pub struct RequestIds {
 impl RequestIds {
     /// The ids of a process. The random bytes distinguish it from other processes.
     pub fn new(process: [u8; 16]) -> Self {
-        let prefix = process[..5].iter().map(|byte| format!("{byte:02x}")).collect();
+        let prefix = Hex(&process[..5]).to_string();
         Self { prefix, next: AtomicU64::new(1) }
     }
 

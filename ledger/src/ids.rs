@@ -202,7 +202,7 @@ pub struct PlanHash(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 32]);
 impl fmt::Display for PlanHash {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("lay_")?;
-        self.0.iter().try_for_each(|byte| write!(f, "{byte:02x}"))
+        fmt::Display::fmt(&Hex(&self.0), f)
     }
 }
 
@@ -230,7 +230,7 @@ pub struct MediaHash(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 32]);
 impl fmt::Display for MediaHash {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("img_")?;
-        self.0.iter().try_for_each(|byte| write!(f, "{byte:02x}"))
+        fmt::Display::fmt(&Hex(&self.0), f)
     }
 }
 
@@ -270,7 +270,7 @@ impl ArchiveId {
 impl fmt::Display for ArchiveId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("arc_")?;
-        self.0.iter().try_for_each(|byte| write!(f, "{byte:02x}"))
+        fmt::Display::fmt(&Hex(&self.0), f)
     }
 }
 
@@ -311,6 +311,16 @@ impl core::str::FromStr for PersonId {
 
     fn from_str(text: &str) -> Result<Self, IdError> {
         hex_bytes(text).map(|bytes| Self(u128::from_be_bytes(bytes)))
+    }
+}
+
+/// Displays bytes as lower-case hexadecimal digits.
+#[derive(Clone, Copy, Debug)]
+pub struct Hex<'a>(pub &'a [u8]);
+
+impl fmt::Display for Hex<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.iter().try_for_each(|byte| write!(f, "{byte:02x}"))
     }
 }
 

@@ -37,7 +37,7 @@ impl Pool {
 
 /// A random slot, for a new event.
 pub fn random_slot() -> Slot {
-    Slot::new((entropy() & 0xfff) as u16)
+    Slot::new(entropy() as u16)
 }
 
 /// The slot of an account: a hash of its normalised e-mail, so that an e-mail is unique within one group.

@@ -24,7 +24,7 @@ use boxoffice_cluster_config::groups::{GroupCounts, Shard};
 use boxoffice_cluster_config::ids::{ClusterName, NodeId};
 use boxoffice_cluster_config::payment::Payment;
 use boxoffice_ledger::command::Role;
-use boxoffice_ledger::ids::{EventId, UserId};
+use boxoffice_ledger::ids::{EventId, Hex, UserId};
 use boxoffice_tls::issue::Folder;
 
 use crate::budget::{Load, Permit, permit};
@@ -413,7 +413,7 @@ fn create_secret(file: &Path) -> std::io::Result<()> {
     }
     let mut entropy = [0_u8; 32];
     File::open("/dev/urandom")?.read_exact(&mut entropy)?;
-    fs::write(file, entropy.iter().map(|byte| format!("{byte:02x}")).collect::<String>())
+    fs::write(file, Hex(&entropy).to_string())
 }
 
 /// The last lines of a log.

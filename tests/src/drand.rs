@@ -6,6 +6,7 @@ use std::sync::LazyLock;
 
 use blst::min_sig::SecretKey;
 use boxoffice_api::beacon::DOMAIN;
+use boxoffice_ledger::ids::Hex;
 use boxoffice_ledger::model::merkle::sha256;
 use boxoffice_ledger::model::queue::drand::{self, Signature};
 
@@ -28,7 +29,7 @@ pub fn endpoints() -> Vec<String> {
 
 /// The key of this beacon. Nodes and `boxoffice queue verify` trust it only if they are told to.
 pub fn public_key() -> String {
-    secret_key().sk_to_pk().compress().map(|byte| format!("{byte:02x}")).concat()
+    Hex(&secret_key().sk_to_pk().compress()).to_string()
 }
 
 fn secret_key() -> SecretKey {

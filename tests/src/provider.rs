@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
 use boxoffice_cluster_config::payment::{Payment, ProviderKind};
+use boxoffice_ledger::ids::Hex;
 use serde_json::Value;
 
 use crate::binary;
@@ -41,7 +42,7 @@ impl Provider {
             }
             let mut entropy = [0_u8; 16];
             File::open("/dev/urandom")?.read_exact(&mut entropy)?;
-            let text: String = entropy.iter().map(|byte| format!("{byte:02x}")).collect();
+            let text = Hex(&entropy).to_string();
             fs::write(folder.join(name), &text)?;
             Ok(text)
         };

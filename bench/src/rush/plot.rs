@@ -2,6 +2,8 @@
 
 use std::fmt::Write;
 
+use askama::filters::{Html, escape};
+
 use super::screen::clock;
 use super::timeline::Mark;
 
@@ -93,7 +95,8 @@ pub fn grouped(number: u64) -> String {
 
 /// A text for HTML.
 pub fn escaped(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
+    let Ok(safe) = escape(text, Html);
+    safe.to_string()
 }
 
 #[cfg(test)]
@@ -105,7 +108,6 @@ mod tests {
         assert_eq!([0, 999, 1_000, 12_345_678].map(grouped), ["0", "999", "1,000", "12,345,678"]);
         assert_eq!([0.0, 1.0, 3.0, 61_200.0, 100.0].map(rounded_up), [1.0, 1.0, 5.0, 100_000.0, 100.0]);
         assert_eq!([0.25, 0.0, 50_000.0].map(short), ["0.25", "0", "50,000"]);
-        assert_eq!(escaped("a < b & c"), "a &lt; b &amp; c");
     }
 
     #[test]

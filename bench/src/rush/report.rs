@@ -265,7 +265,9 @@ mod tests {
         assert_eq!(code(vec![partly, wrong.clone()]), format!("{:?}", ExitCode::from(8)));
 
         let page = outcome(vec![check, wrong]).html("boxoffice rush --people 20000");
-        assert!(page.contains("Not every check passed.") && page.contains("seat 5 &amp; 6") && page.contains("node 1 &lt;was&gt; killed"));
+        assert!(
+            page.contains("Not every check passed.") && page.contains("seat 5 &#38; 6") && page.contains("node 1 &#60;was&#62; killed")
+        );
         assert_eq!(page.matches("<svg").count(), 4);
     }
 

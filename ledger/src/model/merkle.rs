@@ -16,7 +16,7 @@ use core::str::FromStr;
 
 use ring::digest::{Context, SHA256};
 
-use crate::ids::{IdError, PersonId, hex_bytes};
+use crate::ids::{Hex, IdError, PersonId, hex_bytes};
 use minicbor::{CborLen, Decode, Encode};
 
 /// The number of ids in a full tile.
@@ -29,7 +29,7 @@ pub struct Hash(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 32]);
 
 impl fmt::Display for Hash {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.iter().try_for_each(|byte| write!(f, "{byte:02x}"))
+        fmt::Display::fmt(&Hex(&self.0), f)
     }
 }
 

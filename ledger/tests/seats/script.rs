@@ -21,7 +21,7 @@
 //! `progress`, `deadline`, `from`, `packed`, `waiting`, `position p1 number=0`, `session user=1`, `waitlist user=1`.
 
 use boxoffice_ledger::command::{BlockAction, Choice, HoldBounds, SaleAction, SeatCommand};
-use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, Request, RequestId, Slot, TicketId, UserId};
+use boxoffice_ledger::ids::{AttemptId, EventId, Hex, HoldId, OrderId, Request, RequestId, Slot, TicketId, UserId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::change::Change;
 use boxoffice_ledger::model::orders::Actor;
@@ -228,7 +228,7 @@ impl Script {
                 let entry = sale.waitlist_entry(user_id(words.number("user").unwrap()), self.ledger.now());
                 entry.map_or_else(|| "nothing".into(), |entry| render::waitlist(sale, &entry))
             }
-            "packed" => sale.packed_states().iter().map(|byte| format!("{byte:02x}")).collect(),
+            "packed" => Hex(&sale.packed_states()).to_string(),
             _ => return staff::ask(&self.ledger, words),
         })
     }

@@ -1,5 +1,6 @@
 //! The signature of Stripe's webhooks, `Stripe-Signature: t=UNIX,v1=HEX`: an HMAC-SHA256 over the time, a full stop and the raw body.
 
+use boxoffice_ledger::ids::{Hex, hex_bytes};
 use ring::hmac;
 
 /// The header's name in lower case.
@@ -28,8 +29,7 @@ pub enum Refused {
 /// The header's value for a body that is signed at `at_s` seconds since the Unix epoch.
 pub fn sign(secret: &[u8], at_s: u64, body: &[u8]) -> String {
     let tag = hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, secret), &signed(at_s, body));
-    let digits: String = tag.as_ref().iter().map(|byte| format!("{byte:02x}")).collect();
-    format!("t={at_s},v1={digits}")
+    format!("t={at_s},v1={}", Hex(tag.as_ref()))
 }
 
 /// Verifies a header against the raw body. Any of the secrets may match, so that a secret can be replaced without an interruption.
@@ -40,7 +40,7 @@ pub fn verify(secrets: &[Vec<u8>], header: &str, body: &[u8], now_s: u64) -> Res
         match part.trim().split_once('=') {
             Some(("t", text)) if at_s.is_none() => at_s = Some(seconds(text)?),
             Some(("t", _)) | None => return Err(Refused::Malformed),
-            Some(("v1", digits)) if given.len() < SIGNATURES_MAX => given.extend(hex(digits)),
+            Some(("v1", digits)) if given.len() < SIGNATURES_MAX => given.extend(hex_bytes::<32>(&digits.to_ascii_lowercase())),
             Some(_) => {} // Other signature schemes are ignored.
         }
     }
@@ -70,19 +70,6 @@ fn signed(at_s: u64, body: &[u8]) -> Vec<u8> {
 fn seconds(text: &str) -> Result<u64, Refused> {
     let is_plain = !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit()) && (text == "0" || !text.starts_with('0'));
     is_plain.then(|| text.parse().ok()).flatten().ok_or(Refused::Malformed)
-}
-
-fn hex(digits: &str) -> Option<[u8; 32]> {
-    let digits = digits.as_bytes();
-    if digits.len() != 64 {
-        return None;
-    }
-    let mut bytes = [0; 32];
-    for (byte, pair) in bytes.iter_mut().zip(digits.chunks_exact(2)) {
-        let digit = |place: usize| char::from(pair[place]).to_digit(16);
-        *byte = u8::try_from(digit(0)? * 16 + digit(1)?).ok()?;
-    }
-    Some(bytes)
 }
 
 #[cfg(test)]

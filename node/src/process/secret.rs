@@ -4,6 +4,7 @@ use std::io::Write;
 use std::path::Path;
 
 use anyhow::{Context, bail};
+use boxoffice_ledger::ids::{Hex, hex_bytes};
 
 /// Reads the cluster's secret.
 ///
@@ -56,18 +57,11 @@ pub fn fresh() -> anyhow::Result<String> {
     if getrandom::fill(&mut bytes).is_err() {
         bail!("cannot get random bytes from the operating system");
     }
-    Ok(bytes.iter().map(|byte| format!("{byte:02x}")).collect::<String>() + "\n")
+    Ok(format!("{}\n", Hex(&bytes)))
 }
 
 fn parse(text: &str) -> Option<[u8; 32]> {
-    if text.len() != 64 || !text.is_ascii() {
-        return None;
-    }
-    let mut secret = [0; 32];
-    for (place, byte) in secret.iter_mut().enumerate() {
-        *byte = u8::from_str_radix(&text[place * 2..place * 2 + 2], 16).ok()?;
-    }
-    Some(secret)
+    hex_bytes(&text.to_ascii_lowercase()).ok()
 }
 
 #[cfg(test)]

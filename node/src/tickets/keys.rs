@@ -5,6 +5,7 @@
 //! of old epochs stay valid until `tickets.oldest_epoch` is raised past them.
 
 use boxoffice_cluster_config::file::TicketKeys;
+use boxoffice_ledger::ids::Hex;
 use ring::signature::{ED25519, Ed25519KeyPair, KeyPair, UnparsedPublicKey};
 
 use super::base45;
@@ -75,7 +76,7 @@ impl Keyring {
 
     /// Id and public key of every valid epoch, oldest first.
     pub fn public(&self) -> impl Iterator<Item = (String, [u8; 32])> + '_ {
-        self.keys.iter().map(|key| (key.id.iter().map(|byte| format!("{byte:02x}")).collect(), key.public))
+        self.keys.iter().map(|key| (Hex(&key.id).to_string(), key.public))
     }
 }
 

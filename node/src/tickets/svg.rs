@@ -2,6 +2,8 @@
 
 use std::fmt::Write as _;
 
+use askama::filters::{Html, escape};
+
 use super::Printed;
 use super::qr::Symbol;
 
@@ -12,7 +14,9 @@ pub const QUIET: usize = 4;
 pub fn draw(printed: &Printed<'_>) -> Option<String> {
     let symbol = Symbol::of(printed.code)?;
     let side = symbol.width + 2 * QUIET;
-    let title = escape(&format!("Ticket code: {}, {}, {}", printed.event.name, printed.starts(), printed.place()));
+    let title = format!("Ticket code: {}, {}, {}", printed.event.name, printed.starts(), printed.place());
+    // XML does not allow control characters, even if they are escaped.
+    let Ok(title) = escape(title.replace(|letter: char| letter.is_control() || matches!(letter, '\u{fffe}' | '\u{ffff}'), " "), Html);
     let mut path = String::with_capacity(symbol.width * symbol.width * 4);
     for (x, y, length) in symbol.runs() {
         write!(path, "M{} {}h{length}v1h-{length}z", x + QUIET, y + QUIET).ok()?;
@@ -22,20 +26,4 @@ pub fn draw(printed: &Printed<'_>) -> Option<String> {
          shape-rendering=\"crispEdges\"><title id=\"t\">{title}</title><path fill=\"#fff\" d=\"M0 0h{side}v{side}H0z\"/>\
          <path fill=\"#000\" d=\"{path}\"/></svg>\n"
     ))
-}
-
-/// Escapes text for XML. Control characters are not allowed in XML at all, so they become spaces.
-fn escape(text: &str) -> String {
-    let mut escaped = String::with_capacity(text.len());
-    for letter in text.chars() {
-        match letter {
-            '&' => escaped.push_str("&amp;"),
-            '<' => escaped.push_str("&lt;"),
-            '>' => escaped.push_str("&gt;"),
-            '"' => escaped.push_str("&quot;"),
-            letter if letter.is_control() || matches!(letter, '\u{fffe}' | '\u{ffff}') => escaped.push(' '),
-            letter => escaped.push(letter),
-        }
-    }
-    escaped
 }

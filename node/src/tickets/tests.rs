@@ -216,7 +216,7 @@ fn an_independent_reader_reads_the_drawing() {
     let code = keyring(1, 1).sign(&pass());
     let printed = Printed { ticket: &ticket, event: &event, venue: &venue, plan: &plan, code: &code };
     let svg = svg::draw(&printed).unwrap();
-    assert!(svg.contains("Parkett \u{201e}links\u{201c} &amp; &lt;Mitte&gt;, row 12, seat 7") && !svg.contains("<Mitte>"), "{svg}");
+    assert!(svg.contains("Parkett \u{201e}links\u{201c} &#38; &#60;Mitte&#62;, row 12, seat 7") && !svg.contains("<Mitte>"), "{svg}");
     assert!(svg.contains("role=\"img\" aria-labelledby=\"t\"") && svg.contains("1 July 2027, 21:30 CEST"), "{svg}");
     let (side, dark) = squares(&svg);
     const SCALE: usize = 4;

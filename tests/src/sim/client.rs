@@ -81,7 +81,7 @@ impl Client {
         stop: Arc<AtomicBool>,
     ) -> Self {
         let rng = Rng::new(world.options.seed, &format!("client {number}"));
-        let slot = Slot::new((rng.next() & 0xfff) as u16);
+        let slot = Slot::new(rng.next() as u16);
         let user = UserId::new(BEGIN_US / 1000, slot, u128::from(rng.next()));
         let (caller, rounds) = (Caller { user, role: Role::Customer }, BTreeMap::new());
         let people = queue.map(|queue| People::new(queue, user));

@@ -3,7 +3,7 @@
 use axum::extract::State;
 use axum::http::StatusCode;
 use boxoffice_ledger::audit::{AuditAction, AuditEntry};
-use boxoffice_ledger::ids::UserId;
+use boxoffice_ledger::ids::{Hex, UserId};
 use boxoffice_ledger::limits::PERSON_NAME_CHARS_MAX;
 use boxoffice_ledger::time::Millis;
 use schemars::JsonSchema;
@@ -155,7 +155,7 @@ impl<'a> AuditOut<'a> {
     fn new(page: &'a AuditPage) -> Self {
         let next = if page.more { page.entries.last().map(|entry| entry.number.to_string()) } else { None };
         let list = json::list(page.entries.iter().map(AuditEntryOut::new).collect(), next);
-        Self { list, group: page.group, groups: &page.groups, first: page.first, root: hex(&page.root) }
+        Self { list, group: page.group, groups: &page.groups, first: page.first, root: Hex(&page.root).to_string() }
     }
 
     /// The cursor of the next page.
@@ -175,7 +175,7 @@ impl<'a> AuditEntryOut<'a> {
             target: &entry.object,
             address: Some(entry.address.as_str()).filter(|address| !address.is_empty()),
             detail: &entry.detail,
-            hash: hex(&entry.hash),
+            hash: Hex(&entry.hash).to_string(),
         }
     }
 }
@@ -206,10 +206,6 @@ impl SigningKeyOut {
     fn new(epoch: u32) -> Self {
         Self { object: "signing_key", epoch }
     }
-}
-
-fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
 /// The public keys that verify access tokens: a JWK set (RFC 8037).

@@ -10,7 +10,7 @@ use core::str::FromStr;
 use minicbor::{CborLen, Decode, Encode};
 
 use super::BEACON_DELAY;
-use crate::ids::{IdError, hex_bytes};
+use crate::ids::{Hex, IdError, hex_bytes};
 use crate::model::merkle::sha256;
 use crate::time::Timestamp;
 
@@ -40,7 +40,7 @@ impl Signature {
 
 impl fmt::Display for Signature {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.iter().try_for_each(|byte| write!(f, "{byte:02x}"))
+        fmt::Display::fmt(&Hex(&self.0), f)
     }
 }
 

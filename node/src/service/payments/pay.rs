@@ -240,6 +240,5 @@ impl Service {
 
 /// The id of the attempt that a request starts. It is derived from the request's id, so a retry finds the same attempt.
 fn attempt_of(request: Request, event: EventId) -> AttemptId {
-    const SLOT_BITS: u128 = 0xfff << 68;
-    AttemptId((request.id.0 & !SLOT_BITS) | (u128::from(event.slot().number()) << 68))
+    AttemptId(new_id::in_slot(request.id.0, event.slot()))
 }

@@ -106,7 +106,7 @@ fn take(service: &Service, group: GroupId, turn: &mut Cursor) -> Vec<Payload> {
     let Some(replica) = service.replicas.events.get(&group) else { return Vec::new() };
     let ledger = replica.read();
     let outbox = ledger.outbox();
-    let receiver = |target: u32| service.user_slot_group(Slot::new((target & 0xfff) as u16));
+    let receiver = |target: u32| service.user_slot_group(Slot::new(target as u16));
     let receivers = turn.receivers(&outbox.targets().map(receiver).collect::<Vec<_>>(), Instant::now());
     let due = outbox.targets().filter(|target| receivers.contains(&receiver(*target)));
     let (later, sooner): (Vec<u32>, Vec<u32>) = due.partition(|target| *target < turn.slot);
