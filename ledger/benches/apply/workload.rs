@@ -5,11 +5,10 @@ use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, Reque
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::plan::encode_plan;
 use boxoffice_ledger::model::plan::{Level, LevelIndex, Plan, Point, Row, Seat, SeatIndex, SeatKind, Section};
-use boxoffice_ledger::model::tickets::EntryTerms;
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::SeatLedger;
-use boxoffice_ledger::time::{Millis, Timestamp};
+use boxoffice_ledger::time::Timestamp;
 
 pub const SEATS: u32 = 100_000;
 
@@ -83,22 +82,7 @@ pub fn on_sale(price: u64) -> (SeatLedger, Clock) {
         let offset = number as u32 * 32 * 1024;
         apply(SeatCommand::PlanChunk(BlobChunk { hash, total: bytes.len() as u32, offset, bytes: piece.to_vec() }));
     }
-    let terms = SaleTerms {
-        offer_ttl: None,
-        currency: Currency::parse("EUR").unwrap(),
-        prices: vec![price],
-        per_user_limit: 4,
-        lapses_max: 0,
-        hold_ttl: Millis::from_mins(8),
-        orphan_rule: false,
-        opens_at: None,
-        opens_by_hand: false,
-        refunds: boxoffice_ledger::command::RefundPolicy::default(),
-        entry: EntryTerms::default(),
-        pricing: vec![],
-        ticket_types: Vec::new(),
-        version: 0,
-    };
+    let terms = SaleTerms { per_user_limit: 4, lapses_max: 0, ..SaleTerms::new(Currency::parse("EUR").unwrap(), vec![price]) };
     apply(SeatCommand::CreateEvent { event: event(), plan: hash, terms });
     apply(SeatCommand::SetSale { request: request(u64::MAX), event: event(), action: SaleAction::Open });
     (ledger, clock)

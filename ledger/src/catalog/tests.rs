@@ -7,7 +7,6 @@ use crate::ids::{MediaHash, RequestId, UserId};
 use crate::model::plan::encode_plan;
 use crate::model::plan::tests::small;
 use crate::model::ticket_types::{TicketType, TypePrice};
-use crate::model::tickets::EntryTerms;
 use crate::money::Currency;
 use crate::testing::checks::{check_replay, check_round_trips, frames, ledger_after};
 use crate::testing::tables::{self, Line};
@@ -44,19 +43,12 @@ fn status(line: &Line<'_>) -> EventStatus {
 fn terms(line: &Line<'_>) -> SaleTerms {
     SaleTerms {
         offer_ttl: Some(Millis::from_mins(30)),
-        currency: Currency::parse(line.text("currency").unwrap_or("EUR")).unwrap(),
-        prices: numbers(line, "prices", "100,200"),
-        per_user_limit: 8,
         lapses_max: 0,
         hold_ttl: Millis::from_secs(line.number("ttl", 480)),
         orphan_rule: true,
-        opens_at: None,
-        opens_by_hand: false,
-        refunds: crate::command::RefundPolicy::default(),
-        entry: EntryTerms::default(),
-        pricing: vec![],
         ticket_types: line.text("types").map_or_else(Vec::new, |names| names.split(',').map(free_type).collect()),
         version: line.number("terms", 0) as u32,
+        ..SaleTerms::new(Currency::parse(line.text("currency").unwrap_or("EUR")).unwrap(), numbers(line, "prices", "100,200"))
     }
 }
 

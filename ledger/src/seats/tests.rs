@@ -60,19 +60,11 @@ fn request(number: u128) -> Request {
 fn terms() -> SaleTerms {
     SaleTerms {
         offer_ttl: Some(Millis::from_mins(30)),
-        currency: Currency::parse("EUR").unwrap(),
-        prices: vec![2500, 0],
         per_user_limit: 6,
         lapses_max: 0,
-        hold_ttl: Millis::from_mins(8),
         orphan_rule: true,
         opens_at: Some(Timestamp(5)),
-        opens_by_hand: false,
-        refunds: RefundPolicy::default(),
-        entry: EntryTerms::default(),
-        pricing: vec![],
-        ticket_types: Vec::new(),
-        version: 0,
+        ..SaleTerms::new(Currency::parse("EUR").unwrap(), vec![2500, 0])
     }
 }
 

@@ -11,11 +11,11 @@ use boxoffice_ledger::ids::{EventId, PlanHash, Request, RequestId, Slot, UserId}
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::plan::encode_plan;
 use boxoffice_ledger::model::plan::{Area, Level, LevelIndex, Plan, Point, Row, Seat, SeatKind, Section};
-use boxoffice_ledger::model::tickets::{EntryTerms, TicketAction};
+use boxoffice_ledger::model::tickets::TicketAction;
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::SeatLedger;
-use boxoffice_ledger::time::{Millis, Timestamp};
+use boxoffice_ledger::time::Timestamp;
 
 pub const SLOT: Slot = Slot::new(7);
 
@@ -28,20 +28,10 @@ pub fn event() -> EventId {
 
 pub fn terms() -> SaleTerms {
     SaleTerms {
-        offer_ttl: None,
-        currency: Currency::parse("EUR").unwrap(),
-        prices: vec![5000, 3000],
         per_user_limit: 0,
         lapses_max: 0,
-        hold_ttl: Millis::from_mins(8),
-        orphan_rule: false,
-        opens_at: None,
-        opens_by_hand: false,
         refunds: RefundPolicy { who: RefundWho::Buyer, ..RefundPolicy::default() },
-        entry: EntryTerms::default(),
-        pricing: vec![],
-        ticket_types: Vec::new(),
-        version: 0,
+        ..SaleTerms::new(Currency::parse("EUR").unwrap(), vec![5000, 3000])
     }
 }
 

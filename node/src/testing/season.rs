@@ -8,12 +8,11 @@ use anyhow::{Context, bail};
 use boxoffice_cluster_config::limits::PLAN_CHUNK_BYTES;
 use boxoffice_ledger::accounts::AccountLedger;
 use boxoffice_ledger::command::{
-    AccountCommand, ArchiveCommand, ArchiveFile, Choice, HoldBounds, Mail, RefundPolicy, SaleAction, SaleTerms, SeatCommand,
+    AccountCommand, ArchiveCommand, ArchiveFile, Choice, HoldBounds, Mail, SaleAction, SaleTerms, SeatCommand,
 };
 use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, Request, RequestId, Slot, UserId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::plan::{Level, LevelIndex, Plan, Point, Row, Seat, SeatIndex, SeatKind, Section, encode_plan};
-use boxoffice_ledger::model::tickets::EntryTerms;
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::SeatLedger;
@@ -61,20 +60,9 @@ impl Season {
         // One of eight groups has an eighth of the slots.
         let event = EventId::new(self.at.as_millis(), Slot::new(self.draw() as u16 & !7), self.draw());
         let terms = SaleTerms {
-            offer_ttl: None,
-            currency: Currency::parse("EUR").context("not a currency")?,
-            prices: vec![PRICE],
             per_user_limit: 0,
             lapses_max: 0,
-            hold_ttl: Millis::from_mins(8),
-            orphan_rule: false,
-            opens_at: None,
-            opens_by_hand: false,
-            refunds: RefundPolicy::default(),
-            entry: EntryTerms::default(),
-            pricing: Vec::new(),
-            ticket_types: Vec::new(),
-            version: 0,
+            ..SaleTerms::new(Currency::parse("EUR").context("not a currency")?, vec![PRICE])
         };
         self.apply(&SeatCommand::CreateEvent { event, plan: PLAN, terms })?;
         let request = self.request();

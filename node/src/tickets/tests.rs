@@ -9,7 +9,7 @@ use boxoffice_ledger::model::plan::{Area, AreaIndex, Level, LevelIndex, Plan, Po
 use boxoffice_ledger::model::ticket_types::{TicketType, TypeNumber, TypePrice};
 use boxoffice_ledger::model::tickets::{EntryTerms, TicketRecord};
 use boxoffice_ledger::money::{Currency, Money};
-use boxoffice_ledger::time::{Millis, Timestamp};
+use boxoffice_ledger::time::Timestamp;
 
 use super::keys::{Keyring, from_keyboard_input};
 use super::pass::Pass;
@@ -66,22 +66,7 @@ fn event() -> Event {
         known_start: None,
         duration: None,
         plan: PlanHash([0; 32]),
-        terms: SaleTerms {
-            offer_ttl: None,
-            currency: Currency::parse("EUR").unwrap(),
-            prices: vec![12_550],
-            per_user_limit: 0,
-            lapses_max: 0,
-            hold_ttl: Millis::from_mins(8),
-            orphan_rule: false,
-            opens_at: None,
-            opens_by_hand: false,
-            refunds: boxoffice_ledger::command::RefundPolicy::default(),
-            entry: EntryTerms::default(),
-            pricing: Vec::new(),
-            ticket_types: Vec::new(),
-            version: 0,
-        },
+        terms: SaleTerms { per_user_limit: 0, lapses_max: 0, ..SaleTerms::new(Currency::parse("EUR").unwrap(), vec![12_550]) },
         owner: UserId(2),
         status: EventStatus::Published,
         provisioned: true,
