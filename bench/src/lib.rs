@@ -19,7 +19,6 @@ pub mod live;
 pub mod mix;
 pub mod read;
 pub mod records;
-pub mod rng;
 pub mod rush;
 pub mod scale;
 pub mod search;

@@ -324,26 +324,20 @@ async fn faults_are_switched_and_survive_a_restart() {
 /// nothing.
 #[tokio::test]
 async fn random_calls_and_restarts_keep_the_books() {
-    let mut chance = 0x2545_f491_4f6c_dd1d_u64;
-    let mut draw = move |below: u64| {
-        chance ^= chance << 13;
-        chance ^= chance >> 7;
-        chance ^= chance << 17;
-        chance % below
-    };
+    let mut rng = fastrand::Rng::with_seed(1);
     let methods = ["pm_test_ok", "pm_test_declined", "pm_test_3ds", "pm_test_capture_fails", "pm_test_dispute", "pm_test_refund_fails"];
     let mut bench = Bench::new();
     for number in 0..400 {
         let known = bench.ledger().await;
-        let some = known.get(draw(known.len().max(1) as u64) as usize).map(|line| id(line).to_owned()).unwrap_or_default();
-        let key = format!("k{}", draw(200)); // Some keys repeat, with the same or with other parameters.
-        let _ = match draw(6) {
-            0 | 1 => bench.pay(&key, methods[draw(methods.len() as u64) as usize]).await,
+        let some = known.get(rng.usize(..known.len().max(1))).map(|line| id(line).to_owned()).unwrap_or_default();
+        let key = format!("k{}", rng.usize(..200)); // Some keys repeat, with the same or with other parameters.
+        let _ = match rng.usize(..6) {
+            0 | 1 => bench.pay(&key, methods[rng.usize(..methods.len())]).await,
             2 => bench.post(&format!("/v1/payment_intents/{some}/capture"), &key, "").await,
             3 => bench.post(&format!("/v1/payment_intents/{some}/cancel"), &key, "").await,
-            4 => bench.post("/v1/refunds", &key, &format!("payment_intent={some}&amount={}", 1 + draw(900))).await,
+            4 => bench.post("/v1/refunds", &key, &format!("payment_intent={some}&amount={}", 1 + rng.usize(..900))).await,
             _ => {
-                let accepts = draw(2) == 0;
+                let accepts = rng.usize(..2) == 0;
                 let _ = bench.provider.decide(&some, accepts).await;
                 continue;
             }

@@ -12,6 +12,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
+use fastrand::Rng;
 use hdrhistogram::Histogram;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::LocalSet;
@@ -19,7 +20,6 @@ use tokio::task::LocalSet;
 use super::schedule::{Idle, Schedule};
 use crate::http::connection::{Reply, text_field};
 use crate::http::sender::Sender;
-use crate::rng::Rng;
 
 /// How long a client retries a request without a definite response.
 const TIMEOUT: Duration = Duration::from_secs(60);
@@ -253,7 +253,7 @@ struct Client {
     unsold: Option<u32>,
     request: Vec<u8>,
     keys: u64,
-    rng: Rng,
+    rng: RefCell<Rng>,
 }
 
 impl Client {
@@ -266,7 +266,7 @@ impl Client {
             unsold: None,
             request: Vec::with_capacity(1024),
             keys: 0,
-            rng: Rng::new(number as u64 ^ workload.run),
+            rng: RefCell::new(Rng::with_seed(number as u64 ^ workload.run)),
             workload,
             progress,
             tally,
@@ -277,7 +277,7 @@ impl Client {
     async fn work(mut self, idle: mpsc::UnboundedSender<Idle>) {
         self.round = self.read_round().await;
         while let Some(begun) = self.next_start(&idle).await {
-            if self.rng.draw() % 100 < self.workload.refused_percent
+            if self.rng.borrow_mut().u64(..100) < self.workload.refused_percent
                 && let Some(taken) = self.some_sold_seat()
             {
                 self.try_taken(taken, begun).await;
@@ -397,10 +397,7 @@ impl Client {
     }
 
     fn some_sold_seat(&self) -> Option<u32> {
-        let random = self.rng.draw();
-        let tally = self.tally.borrow();
-        let place = random.checked_rem(tally.sales.len() as u64)?;
-        Some(tally.sales[place as usize].seat)
+        self.rng.borrow_mut().choice(&self.tally.borrow().sales).map(|sale| sale.seat)
     }
 
     fn count_unexpected(&self, what: &str, response: &Definite) {

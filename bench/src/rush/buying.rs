@@ -84,7 +84,7 @@ fn timeout(threshold: u64, speed: f64) -> Duration {
 }
 
 async fn visit(crowd: Rc<Crowd>, person: u32) -> anyhow::Result<()> {
-    sleep(NOTICE.div_f64(crowd.speed).max(NOTICE_MIN).mul_f64(crowd.rng.share())).await;
+    sleep(NOTICE.div_f64(crowd.speed).max(NOTICE_MIN).mul_f64(crowd.rng.borrow_mut().f64())).await;
     if is_tout(person) {
         return touts::visit(crowd, person).await;
     }
@@ -189,7 +189,7 @@ impl Buyer {
         self.think(CHOOSE).await;
         let Some(held) = self.hold().await else { return };
         self.think(PAY).await;
-        if self.crowd.rng.draw() % 100 < ABANDONED {
+        if self.crowd.rng.borrow_mut().u64(..100) < ABANDONED {
             let path = format!("/event/{}/hold/{}", self.crowd.event, held.id);
             let read = |reply: Reply<'_>| (reply.status != 204).then(|| summarize("release", &reply));
             if let Some(Some(what)) = self.send(None, "DELETE", &path, "", "", read).await {
@@ -238,7 +238,7 @@ impl Buyer {
     /// Holds the best seats. If fewer are left than the buyer wants, they take what they can get. `None` if there is nothing.
     async fn hold(&mut self) -> Option<Held> {
         let (crowd, since) = (Rc::clone(&self.crowd), Instant::now());
-        let mut quantity = basket(crowd.rng.draw() % 100);
+        let mut quantity = basket(crowd.rng.borrow_mut().u64(..100));
         loop {
             match self.ask_for(quantity).await? {
                 HoldResult::Seats(held) => return Some(held),
@@ -280,7 +280,7 @@ impl Buyer {
 
     /// Waits as long as a person needs for something. Most need less than the mean.
     pub async fn think(&self, mean: Duration) {
-        let times = (-self.crowd.rng.share().ln()).min(SLOWEST);
+        let times = (-self.crowd.rng.borrow_mut().f64().ln()).min(SLOWEST);
         sleep(mean.div_f64(self.crowd.speed).mul_f64(times)).await;
     }
 

@@ -10,6 +10,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::Context;
 use boxoffice_ledger::ids::EventId;
+use fastrand::Rng;
 use tokio::task::spawn_local;
 use tokio::time::sleep;
 
@@ -19,7 +20,6 @@ use super::people::{People, QueuePlace};
 use super::tally::{Kind, Tally};
 use crate::http::connection::{Reply, find, number_field, text_field};
 use crate::http::sender::Sender;
-use crate::rng::Rng;
 use crate::setup::Cluster;
 
 /// How long somebody repeats a request without a definite response.
@@ -35,7 +35,7 @@ pub struct Crowd {
     pub event: EventId,
     pub people: People,
     pub tally: Tally,
-    pub rng: Rng,
+    pub rng: RefCell<Rng>,
     /// How many times faster than in reality people choose and pay.
     pub speed: f64,
     pub situation: RefCell<Situation>,
@@ -60,7 +60,7 @@ impl Crowd {
             cluster: Rc::clone(cluster),
             event,
             tally: Tally::default(),
-            rng: Rng::new(seed),
+            rng: RefCell::new(Rng::with_seed(seed)),
             speed,
             situation: RefCell::default(),
             is_closed: Cell::new(false),

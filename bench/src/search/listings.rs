@@ -3,6 +3,7 @@
 
 use boxoffice_import::listings::{self, Artist, Listing, ListingVenue, Options};
 use boxoffice_import::{demo, worldcup};
+use fastrand::Rng;
 
 /// The cities of synthetic events.
 const CITIES: [(&str, &str, &str); 24] = [
@@ -50,27 +51,9 @@ const HOUR_US: u64 = 3_600_000_000;
 /// All events start within this number of hours.
 const HOURS: u64 = 2 * 365 * 24;
 
-/// A pseudo-random generator (xorshift) that gives the same numbers in every run.
-pub struct Numbers(u64);
-
-impl Numbers {
-    /// A generator with this seed.
-    pub fn new(seed: u64) -> Self {
-        Self(seed.wrapping_mul(0x9E37_79B9_7F4A_7C15) | 1)
-    }
-
-    /// The next number below `most`, which is at least 1.
-    pub fn below(&mut self, most: usize) -> usize {
-        self.0 ^= self.0 << 13;
-        self.0 ^= self.0 >> 7;
-        self.0 ^= self.0 << 17;
-        (self.0 >> 11) as usize % most.max(1)
-    }
-
-    /// A random element.
-    pub fn of<'a, T>(&mut self, all: &'a [T]) -> &'a T {
-        &all[self.below(all.len())]
-    }
+/// A random element of a list that is not empty.
+pub fn pick<'a, T>(rng: &mut Rng, list: &'a [T]) -> &'a T {
+    &list[rng.usize(..list.len())]
 }
 
 /// The real listings: concerts, conferences, matches.
@@ -107,27 +90,27 @@ pub fn real() -> anyhow::Result<Vec<Listing>> {
 /// This number of events derived from `real`, all after `from_us`.
 pub fn synthetic(real: &[Listing], count: usize, from_us: u64) -> impl Iterator<Item = Listing> + '_ {
     (0..count).map(move |number| {
-        let mut numbers = Numbers::new(number as u64 + 1);
+        let mut rng = Rng::with_seed(number as u64 + 1);
         let base = &real[number % real.len()];
-        let (city, country, time_zone) = *numbers.of(&CITIES);
-        let guest = numbers.of(real).artists.first().cloned();
-        let series = numbers.of(&SERIES);
+        let (city, country, time_zone) = *pick(&mut rng, &CITIES);
+        let guest = pick(&mut rng, real).artists.first().cloned();
+        let series = pick(&mut rng, &SERIES);
         let mut artists: Vec<Artist> = base.artists.iter().take(4).cloned().collect();
         artists.extend(guest.filter(|guest| !artists.contains(guest)));
         Listing {
             key: format!("synthetic:{number}"),
-            name: format!("{} {series} {}", base.name, numbers.below(1_000)),
+            name: format!("{} {series} {}", base.name, rng.usize(..1_000)),
             description: base.description.chars().take(300).collect(),
             category: base.category.clone(),
             place: ListingVenue {
-                name: format!("{} {}", base.place.name, numbers.below(20)),
+                name: format!("{} {}", base.place.name, rng.usize(..20)),
                 city: city.into(),
                 country: country.into(),
                 time_zone: time_zone.into(),
                 capacity: 500,
             },
             artists,
-            starts_at_us: from_us + numbers.below(HOURS as usize) as u64 * HOUR_US,
+            starts_at_us: from_us + rng.u64(..HOURS) * HOUR_US,
             ..Listing::default()
         }
     })

@@ -24,6 +24,7 @@ use boxoffice_ledger::time::Timestamp;
 use boxoffice_search::bare_index::BareIndex;
 use boxoffice_search::{Availability, EventDoc, Facet, Index, Query};
 use clap::Args;
+use fastrand::Rng;
 use hdrhistogram::Histogram;
 use serde_json::json;
 
@@ -32,7 +33,7 @@ use super::setup::{self, Cluster};
 use boxoffice_node::local_day;
 use boxoffice_node::local_time;
 use boxoffice_node::new_id;
-use listings::Numbers;
+use listings::pick;
 
 /// Number of distinct queries. They are repeated.
 const QUERIES: usize = 5_000;
@@ -153,12 +154,12 @@ fn ms(times: &Times, quantile: f64) -> f64 {
 
 /// A listing with random sales, as an indexed event.
 fn document(number: usize, listing: &Listing) -> EventDoc {
-    let mut numbers = Numbers::new(number as u64 + 77);
+    let mut rng = Rng::with_seed(number as u64 + 77);
     EventDoc {
-        from_price: Some(1_000 + numbers.below(100) as u64 * 100),
-        availability: *numbers.of(&[Availability::Available, Availability::Available, Availability::Few, Availability::SoldOut]),
-        on_sale_from_us: (numbers.below(10) > 0).then_some(0),
-        popularity: 1 << numbers.below(14),
+        from_price: Some(1_000 + rng.u64(..100) * 100),
+        availability: *pick(&mut rng, &[Availability::Available, Availability::Available, Availability::Few, Availability::SoldOut]),
+        on_sale_from_us: (rng.usize(..10) > 0).then_some(0),
+        popularity: 1 << rng.usize(..14),
         ..unsold(listing)
     }
 }
@@ -191,15 +192,16 @@ pub fn unsold(listing: &Listing) -> EventDoc {
 
 /// A query of one to three words from the fields of one event.
 fn plain(events: &[EventDoc], number: usize, now_us: u64) -> Query {
-    let mut numbers = Numbers::new(number as u64 + 1_000_000);
-    let event = numbers.of(events);
-    let performer = if event.performers.is_empty() { &event.venue } else { numbers.of(&event.performers) };
+    let mut rng = Rng::with_seed(number as u64 + 1_000_000);
+    let event = pick(&mut rng, events);
+    let performer = if event.performers.is_empty() { &event.venue } else { pick(&mut rng, &event.performers) };
     let fields = [&event.name, performer, &event.city, &event.venue];
     let mut words = Vec::new();
-    for _ in 0..=numbers.below(3) {
-        let field: Vec<&str> = numbers.of(&fields).split(|letter: char| !letter.is_alphanumeric()).filter(|word| word.len() > 2).collect();
+    for _ in 0..=rng.usize(..3) {
+        let field: Vec<&str> =
+            pick(&mut rng, &fields).split(|letter: char| !letter.is_alphanumeric()).filter(|word| word.len() > 2).collect();
         if !field.is_empty() {
-            words.push((*numbers.of(&field)).to_owned());
+            words.push((*pick(&mut rng, &field)).to_owned());
         }
     }
     // The space at the end marks the last word as complete.
@@ -209,26 +211,26 @@ fn plain(events: &[EventDoc], number: usize, now_us: u64) -> Query {
 
 /// The same query as users send it: with an incomplete last word, typing errors, filters or facets.
 fn query(events: &[EventDoc], number: usize, now_us: u64) -> Query {
-    let mut numbers = Numbers::new(number as u64 + 2_000_000);
+    let mut rng = Rng::with_seed(number as u64 + 2_000_000);
     let mut query = plain(events, number, now_us);
-    if numbers.below(2) == 0 {
+    if rng.usize(..2) == 0 {
         query.text.pop();
     }
-    if numbers.below(5) == 0 {
+    if rng.usize(..5) == 0 {
         let mut letters: Vec<char> = query.text.chars().collect();
-        let at = numbers.below(letters.len().saturating_sub(2));
+        let at = rng.usize(..=letters.len().saturating_sub(3));
         letters.swap(at, at + 1);
         query.text = letters.into_iter().collect();
     }
-    if numbers.below(3) == 0 {
-        match numbers.below(4) {
-            0 => query.city = Some(numbers.of(events).city.clone()),
+    if rng.usize(..3) == 0 {
+        match rng.usize(..4) {
+            0 => query.city = Some(pick(&mut rng, events).city.clone()),
             1 => query.available_only = true,
             2 => (query.currency, query.max_price) = (Some(*b"EUR"), Some(4_000)),
             _ => query.from_us = Some(now_us + 90 * 86_400_000_000),
         }
     }
-    if numbers.below(5) == 0 {
+    if rng.usize(..5) == 0 {
         query.facets = vec![Facet::Category, Facet::City, Facet::Month];
     }
     query

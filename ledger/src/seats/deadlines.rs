@@ -117,24 +117,20 @@ mod tests {
     /// Compares random operations with a simple model.
     #[test]
     fn deadlines_come_out_in_order_whatever_order_they_went_in() {
-        let mut seed = 7_u64;
-        let mut random = |below: u64| {
-            seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-            (seed >> 33) % below
-        };
+        let mut rng = fastrand::Rng::with_seed(7);
         let mut deadlines = Deadlines::default();
         let mut model: BTreeMap<HoldId, Due> = BTreeMap::new();
         let mut cancelled = Vec::new();
         let mut now = 0;
         for number in 0..20_000_u128 {
-            match random(5) {
+            match rng.u64(..5) {
                 0 | 1 => {
-                    let entry = due(now + [480, 300, 120, random(900)][random(4) as usize], number);
+                    let entry = due(now + [480, 300, 120, rng.u64(..900)][rng.usize(..4)], number);
                     model.insert(entry.hold, entry);
                     deadlines.push(entry);
                 }
                 2 => {
-                    if let Some(entry) = model.values().nth(random(model.len() as u64 + 1) as usize).copied() {
+                    if let Some(entry) = model.values().nth(rng.usize(..=model.len())).copied() {
                         model.remove(&entry.hold);
                         deadlines.cancel(entry, |due| model.get(&due.hold) == Some(due));
                         cancelled.push(entry);
@@ -142,13 +138,13 @@ mod tests {
                 }
                 3 => {
                     cancelled.retain(|entry: &Due| entry.at.0 > now && !model.contains_key(&entry.hold));
-                    if let Some(&entry) = cancelled.get(random(cancelled.len() as u64 + 1) as usize) {
+                    if let Some(&entry) = cancelled.get(rng.u64(..cancelled.len() as u64 + 1) as usize) {
                         model.insert(entry.hold, entry);
                         deadlines.push(entry);
                     }
                 }
                 _ => {
-                    now += random(20);
+                    now += rng.u64(..20);
                     let taken = deadlines.take(Steady(now), |due| model.get(&due.hold) == Some(due));
                     let mut expected: Vec<Due> = model.values().filter(|due| due.at.0 <= now).copied().collect();
                     expected.sort_unstable();

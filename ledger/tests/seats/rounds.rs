@@ -47,7 +47,7 @@ struct Tracked {
 
 struct World {
     rules: Rules,
-    random: u64,
+    rng: fastrand::Rng,
     now: Timestamp,
     ledger: SeatLedger,
     /// The states after the last entries, oldest first.
@@ -65,23 +65,18 @@ impl World {
     fn new(rules: Rules, seed: u64) -> Self {
         let ledger = house::on_sale(&house::plan(&format!("S A={SEATS}")), &house::terms());
         let replicas = VecDeque::from([ledger.clone()]);
-        let random = seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1;
-        Self { rules, random, now: START, ledger, replicas, holds: Vec::new(), travelling: Vec::new(), entries: 0 }
-    }
-
-    fn below(&mut self, most: u64) -> u64 {
-        self.random = self.random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        (self.random >> 33) % most
+        let rng = fastrand::Rng::with_seed(seed);
+        Self { rules, rng, now: START, ledger, replicas, holds: Vec::new(), travelling: Vec::new(), entries: 0 }
     }
 
     /// A replica that lacks any number of entries.
     fn replica(&mut self) -> SeatLedger {
-        let age = self.below(self.replicas.len() as u64) as usize;
+        let age = self.rng.usize(..self.replicas.len());
         self.replicas[age].clone()
     }
 
     fn append(&mut self, command: &SeatCommand) -> Reply<SeatOutcome> {
-        self.now = self.now.plus(Millis(self.below(300)));
+        self.now = self.now.plus(Millis(self.rng.u64(..300)));
         let reply = self.ledger.apply(self.now, command, &mut Vec::new());
         if self.replicas.len() > LAG {
             self.replicas.pop_front();
@@ -97,10 +92,10 @@ impl World {
 
     /// A buyer wants a seat, mostly in the sale round that some node shows.
     fn want(&mut self) {
-        let (request, seat, now) = (self.next_request(), self.below(SEATS), Now::from(self.now));
-        let names_round = self.rules != Rules::NoRounds && self.below(8) > 0;
+        let (request, seat, now) = (self.next_request(), self.rng.u64(..SEATS), Now::from(self.now));
+        let names_round = self.rules != Rules::NoRounds && self.rng.u64(..8) > 0;
         let round = self.replica().sale_round(event(), now).filter(|_| names_round);
-        let choice = match self.below(4) {
+        let choice = match self.rng.u64(..4) {
             0 => Choice::Best { quantity: 1, section: None, max_price: None, split: false, accessible: false },
             _ => Choice::Chosen { seats: vec![SeatIndex(seat as u32)], areas: vec![] },
         };
@@ -109,7 +104,7 @@ impl World {
 
     /// A copy reaches a node, which decides it or sends it to the log.
     fn arrive_at_node(&mut self) -> Result<(), Contradiction> {
-        let (node, now, number) = (self.replica(), Now::from(self.now), self.below(self.holds.len() as u64) as usize);
+        let (node, now, number) = (self.replica(), Now::from(self.now), self.rng.usize(..self.holds.len()));
         let Tracked { request, choice, round, .. } = &self.holds[number];
         let (mut request, mut round) = (*request, *round);
         match self.rules {
@@ -134,9 +129,9 @@ impl World {
 
     /// A copy reaches the log. It may arrive again later.
     fn arrive_in_log(&mut self) -> Result<(), Contradiction> {
-        let place = self.below(self.travelling.len() as u64) as usize;
+        let place = self.rng.usize(..self.travelling.len());
         let (number, mut round) = self.travelling[place];
-        if self.below(2) == 0 {
+        if self.rng.u64(..2) == 0 {
             self.travelling.swap_remove(place);
         }
         if self.rules == Rules::NumbersRepeat {
@@ -157,12 +152,12 @@ impl World {
     /// Something else happens to the event.
     fn live_on(&mut self) {
         let (request, event) = (self.next_request(), event());
-        let command = match self.below(12) {
+        let command = match self.rng.u64(..12) {
             0..6 => {
                 let held = self.holds.iter().filter(|hold| hold.has_succeeded == Some(true)).map(|hold| hold.hold);
                 let held: Vec<HoldId> = held.filter(|hold| self.ledger.hold(event, *hold).is_some()).collect();
                 let Some(last) = held.len().checked_sub(1) else { return };
-                let hold = held[last - self.below(held.len().min(4) as u64) as usize];
+                let hold = held[last - self.rng.u64(..held.len().min(4) as u64) as usize];
                 SeatCommand::Release { request, event, hold, actor: Actor::System }
             }
             6 => SeatCommand::SetSale { request, event, action: SaleAction::Pause },
@@ -190,13 +185,13 @@ impl World {
             let request = self.next_request();
             self.append(&SeatCommand::Release { request, event: event(), hold, actor: Actor::System });
         }
-        self.now = self.now.plus(Millis(self.below(6_000)));
+        self.now = self.now.plus(Millis(self.rng.u64(..6_000)));
     }
 
     fn run(mut self) -> Result<(), Contradiction> {
         self.want();
         for _ in 0..STEPS {
-            match self.below(10) {
+            match self.rng.u64(..10) {
                 0 => self.want(),
                 1..5 => self.arrive_at_node()?,
                 5..8 if !self.travelling.is_empty() => self.arrive_in_log()?,

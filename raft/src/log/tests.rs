@@ -152,16 +152,3 @@ fn segment_paths(disk: &SimDisk) -> Vec<PathBuf> {
     let names = disk.list(Path::new(DIR)).unwrap();
     names.into_iter().filter(|name| name.ends_with(".log") && !name.starts_with("spare")).map(|name| Path::new(DIR).join(name)).collect()
 }
-
-/// SplitMix64.
-struct Random(u64);
-
-impl Random {
-    fn below(&mut self, bound: u64) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut mixed = self.0;
-        mixed = (mixed ^ (mixed >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        (mixed ^ (mixed >> 31)) % bound
-    }
-}

@@ -109,13 +109,12 @@ async fn reads_on_changing_nodes_never_go_back() {
         let restarts = scope.spawn(|| restart(&cluster, 3));
         tokio::task::block_in_place(|| {
             tokio::runtime::Handle::current().block_on(async {
-                let mut dice = 20_261_126_u64;
+                let mut rng = fastrand::Rng::with_seed(1);
                 let since = Instant::now();
                 // On a slow machine, the reads continue after the restarts until there are enough.
                 while !restarts.is_finished() || seen.reads < READS_MIN || sold.load(Ordering::SeqCst) < SOLD_MIN {
-                    dice = dice.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-                    let client = &clients[(dice >> 33) as usize % 3];
-                    match (dice >> 40) % 5 {
+                    let client = &clients[rng.usize(..3)];
+                    match rng.u8(..5) {
                         0 | 1 => seen.page(client, &page).await,
                         2 | 3 => seen.map(client, &map).await,
                         _ => {

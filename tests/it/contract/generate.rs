@@ -3,48 +3,21 @@
 use std::collections::BTreeMap;
 
 use boxoffice_tests::people::new_email;
+use fastrand::Rng;
 use serde_json::{Map, Value, json};
 
 use super::rules::resolve;
 
-/// A seeded random generator (SplitMix64).
-pub struct Dice(u64);
-
-impl Dice {
-    /// A generator with this seed.
-    pub fn new(seed: u64) -> Self {
-        Self(seed)
-    }
-
-    fn next(&mut self) -> u64 {
-        self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
-        let mut mixed = self.0;
-        mixed = (mixed ^ (mixed >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
-        mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
-        mixed ^ (mixed >> 31)
-    }
-
-    /// A number below `most`.
-    pub fn below(&mut self, most: usize) -> usize {
-        usize::try_from(self.next() % most.max(1) as u64).unwrap_or_default()
-    }
-
-    /// True with the probability 1 / `times`.
-    pub fn once_in(&mut self, times: usize) -> bool {
-        self.below(times) == 0
-    }
-
-    /// A random element.
-    pub fn pick<'a, T>(&mut self, list: &'a [T]) -> &'a T {
-        &list[self.below(list.len())]
-    }
+/// A random element of a list that is not empty.
+fn pick<'a, T>(rng: &mut Rng, list: &'a [T]) -> &'a T {
+    &list[rng.usize(..list.len())]
 }
 
 /// Creates values for schemas. Ids of existing objects come from a pool.
 pub struct Maker<'a> {
     /// The document that contains referenced schemas.
     pub document: &'a Value,
-    pub dice: Dice,
+    pub rng: Rng,
     /// Ids of existing objects, by prefix.
     pub pool: BTreeMap<String, Vec<String>>,
 }
@@ -57,24 +30,24 @@ impl Maker<'_> {
             return only.clone();
         }
         if let Some(choices) = schema["enum"].as_array() {
-            return self.dice.pick(choices).clone();
+            return pick(&mut self.rng, choices).clone();
         }
         if let Some(choices) = schema["anyOf"].as_array() {
-            let choice = self.dice.pick(choices).clone();
+            let choice = pick(&mut self.rng, choices).clone();
             return self.value(name, &choice);
         }
         let kind = match &schema["type"] {
-            Value::Array(kinds) => self.dice.pick(kinds).clone(),
+            Value::Array(kinds) => pick(&mut self.rng, kinds).clone(),
             kind => kind.clone(),
         };
         match kind.as_str() {
             Some("object") => self.object(schema),
             Some("array") => {
                 let (least, most) = (size(schema, "minItems", 0), size(schema, "maxItems", 3).min(3));
-                (0..least.max(self.dice.below(most + 1))).map(|_| self.value(name, &schema["items"])).collect()
+                (0..least.max(self.rng.usize(..=most))).map(|_| self.value(name, &schema["items"])).collect()
             }
             Some("integer") => self.number(schema).into(),
-            Some("boolean") => self.dice.once_in(2).into(),
+            Some("boolean") => self.rng.bool().into(),
             Some("string") => self.text(name, schema).into(),
             _ => Value::Null,
         }
@@ -103,11 +76,11 @@ impl Maker<'_> {
         let required: Vec<&str> = schema["required"].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
         let mut members = Map::new();
         for (name, member) in schema["properties"].as_object().into_iter().flatten() {
-            if required.contains(&name.as_str()) || self.dice.once_in(2) {
+            if required.contains(&name.as_str()) || self.rng.bool() {
                 members.insert(name.clone(), self.value(name, member));
             }
         }
-        if schema["additionalProperties"].is_object() && self.dice.once_in(2) {
+        if schema["additionalProperties"].is_object() && self.rng.bool() {
             members.insert("Standard".into(), self.value("", &schema["additionalProperties"]));
         }
         members.into()
@@ -115,10 +88,10 @@ impl Maker<'_> {
 
     fn number(&mut self, schema: &Value) -> u64 {
         let (least, most) = (schema["minimum"].as_u64().unwrap_or(0), schema["maximum"].as_u64().unwrap_or(u64::MAX));
-        match self.dice.below(8) {
+        match self.rng.u8(..8) {
             0 => least,
             1 => most,
-            _ => (least + self.dice.below(9) as u64).min(most),
+            _ => (least + self.rng.u64(..9)).min(most),
         }
     }
 
@@ -147,8 +120,8 @@ impl Maker<'_> {
                 &["Zo\u{eb} & S\u{f8}n <b>", "x", "\u{1f3ad} quartet", "An Evening of Tests", "0", "' OR 1=1 --", " padded ", "null"]
             }
         };
-        let mut text = (*self.dice.pick(known)).to_owned();
-        if self.dice.once_in(12) {
+        let mut text = (*pick(&mut self.rng, known)).to_owned();
+        if self.rng.u8(..12) == 0 {
             text = "m".repeat(most);
         }
         while text.chars().count() < least {
@@ -159,11 +132,11 @@ impl Maker<'_> {
 
     /// The id of an existing object, or sometimes a random one.
     fn id(&mut self, prefix: &str) -> String {
-        let is_there = !self.dice.once_in(8);
+        let is_there = self.rng.u8(..8) > 0;
         match self.pool.get(prefix).filter(|ids| is_there && !ids.is_empty()) {
-            Some(ids) => self.dice.pick(ids).clone(),
-            None if prefix == "lay_" || prefix == "img_" => format!("{prefix}{:064x}", self.dice.next()),
-            None => format!("{prefix}{:026}", self.dice.next()),
+            Some(ids) => pick(&mut self.rng, ids).clone(),
+            None if prefix == "lay_" || prefix == "img_" => format!("{prefix}{:064x}", self.rng.u64(..)),
+            None => format!("{prefix}{:026}", self.rng.u64(..)),
         }
     }
 }
@@ -247,7 +220,7 @@ fn the_same_seed_makes_the_same_values() {
     });
     let none = Value::Null;
     let make = |seed| {
-        let mut maker = Maker { document: &none, dice: Dice::new(seed), pool: BTreeMap::new() };
+        let mut maker = Maker { document: &none, rng: Rng::with_seed(seed), pool: BTreeMap::new() };
         (0..9).map(|_| maker.value("", &schema)).collect::<Vec<_>>()
     };
     assert_eq!(make(7), make(7));

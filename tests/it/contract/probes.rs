@@ -88,7 +88,7 @@ impl<'r> Probes<'_, 'r> {
     fn drawn(&mut self, operation: &Operation) -> Option<Ask> {
         let mut ask = Ask::new(operation);
         for parameter in operation.parameters.iter().filter(|parameter| parameter["name"] != "Idempotency-Key") {
-            if parameter["required"] == true || parameter["name"] == "q" || self.maker.dice.once_in(3) {
+            if parameter["required"] == true || parameter["name"] == "q" || self.maker.rng.u8(..3) == 0 {
                 let text = self.maker.parameter(parameter);
                 if !self.talk.rules.allows_text(parameter, &text) {
                     return None;

@@ -7,11 +7,12 @@ use boxoffice_ledger::command::Role;
 use boxoffice_tests::budget::{Load, permit};
 use boxoffice_tests::cluster::{Cluster, Options};
 use boxoffice_tests::people;
+use fastrand::Rng;
 use futures::FutureExt;
 use serde_json::Value;
 
 use super::ask::{Ask, Talk};
-use super::generate::{Dice, Maker};
+use super::generate::Maker;
 use super::probes::Probes;
 use super::rules::{Operation, Rules};
 use super::script::Script;
@@ -76,7 +77,7 @@ async fn check_node_1(options: Options) {
     let mut callers = vec![(Role::Customer, buyer), (Role::Coordinator, coordinator)];
     callers.extend(others);
     callers.sort_by_key(|(role, _)| *role);
-    let maker = Maker { document: &rules.document, dice: Dice::new(seed), pool };
+    let maker = Maker { document: &rules.document, rng: Rng::with_seed(seed), pool };
     let mut probes = Probes { talk: &mut talk, maker, visitor, callers };
     let mut operations: Vec<&Operation> = rules.operations.iter().collect();
     operations.sort_by_key(|operation| LAST.iter().position(|last| operation.id == *last));

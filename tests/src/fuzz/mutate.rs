@@ -20,31 +20,19 @@ const WORDS: [&[u8]; 12] =
 
 /// A generator of inputs.
 pub struct Mutator {
-    state: u64,
+    rng: fastrand::Rng,
 }
 
 impl Mutator {
     /// A generator with this number as its seed.
     pub fn new(number: u64) -> Self {
-        Self { state: number.wrapping_add(1).wrapping_mul(0x9E37_79B9_7F4A_7C15) | 1 }
-    }
-
-    fn draw(&mut self) -> u64 {
-        self.state ^= self.state << 13;
-        self.state ^= self.state >> 7;
-        self.state ^= self.state << 17;
-        self.state
-    }
-
-    fn below(&mut self, bound: usize) -> usize {
-        (self.draw() >> 11) as usize % bound.max(1)
+        Self { rng: fastrand::Rng::with_seed(number) }
     }
 
     /// An input with up to five changes to one of the seeds.
     pub fn input(&mut self, seeds: &[Vec<u8>]) -> Vec<u8> {
-        let place = self.below(seeds.len());
-        let mut bytes = seeds.get(place).cloned().unwrap_or_default();
-        for _ in 0..=self.below(4) {
+        let mut bytes = self.rng.choice(seeds).cloned().unwrap_or_default();
+        for _ in 0..=self.rng.usize(..4) {
             self.change(&mut bytes, seeds);
         }
         bytes.truncate(BYTES_MAX);
@@ -52,17 +40,17 @@ impl Mutator {
     }
 
     fn change(&mut self, bytes: &mut Vec<u8>, seeds: &[Vec<u8>]) {
-        let at = self.below(bytes.len() + 1);
-        let end = at + self.below(bytes.len() - at + 1).min(64);
-        match self.below(9) {
+        let at = self.rng.usize(..=bytes.len());
+        let end = at + self.rng.usize(..=bytes.len() - at).min(64);
+        match self.rng.usize(..9) {
             0 | 1 => {
                 if let Some(byte) = bytes.get_mut(at) {
-                    *byte ^= 1 << self.below(8);
+                    *byte ^= 1 << self.rng.usize(..8);
                 }
             }
             2 => {
                 if let Some(byte) = bytes.get_mut(at) {
-                    *byte = [0, 1, 0x7f, 0x80, 0xff, b'9', b'"', b':'][self.below(8)];
+                    *byte = [0, 1, 0x7f, 0x80, 0xff, b'9', b'"', b':'][self.rng.usize(..8)];
                 }
             }
             3 => bytes.truncate(at),
@@ -72,18 +60,18 @@ impl Mutator {
                 bytes.splice(at..at, copy);
             }
             6 => {
-                let other = &seeds[self.below(seeds.len())];
-                let from = self.below(other.len() + 1);
+                let other = &seeds[self.rng.usize(..seeds.len())];
+                let from = self.rng.usize(..=other.len());
                 bytes.truncate(at);
                 bytes.extend_from_slice(&other[from..]);
             }
             7 => {
-                let length = LENGTHS[self.below(LENGTHS.len())];
-                let over = (at + length.len() * self.below(2)).min(bytes.len());
+                let length = LENGTHS[self.rng.usize(..LENGTHS.len())];
+                let over = (at + length.len() * self.rng.usize(..2)).min(bytes.len());
                 bytes.splice(at..over, length.iter().copied());
             }
             _ => {
-                let word = WORDS[self.below(WORDS.len())];
+                let word = WORDS[self.rng.usize(..WORDS.len())];
                 bytes.splice(at..at, word.iter().copied());
             }
         }

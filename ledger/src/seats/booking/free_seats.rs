@@ -192,11 +192,10 @@ mod tests {
         let seating = seating();
         let mut free = vec![false; seating.seat_count() as usize];
         let mut board = FreeSeats::taken(&seating);
-        let mut seed = 11_u64;
+        let mut rng = fastrand::Rng::with_seed(11);
         for step in 0..4000 {
-            seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-            let seat = (seed >> 33) as usize % free.len();
-            free[seat] = (seed >> 20).is_multiple_of(4) == (step >= 2000);
+            let seat = rng.usize(..free.len());
+            free[seat] = (rng.u8(..4) == 0) == (step >= 2000);
             board.set(&seating, SeatIndex(seat as u32), free[seat]);
             if step % 16 != 0 {
                 continue;

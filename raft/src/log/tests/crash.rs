@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use fastrand::Rng;
+
 use super::super::{GroupState, Vote};
 use super::*;
 
@@ -39,7 +41,7 @@ struct History {
 
 /// Makes random calls and tracks what must hold after a crash.
 struct Workload {
-    random: Random,
+    rng: Rng,
     groups: BTreeMap<u32, History>,
     acks: Acks<(u32, usize)>,
     terms: u64,
@@ -48,22 +50,22 @@ struct Workload {
 impl Workload {
     fn new(seed: u64) -> Self {
         let groups = (1..=3).map(|group| (group, History { states: vec![Expected::default()], durable: 0 })).collect();
-        Self { random: Random(seed), groups, acks: Acks::default(), terms: 1 }
+        Self { rng: Rng::with_seed(seed), groups, acks: Acks::default(), terms: 1 }
     }
 
     /// Makes one call on a random group, or runs a loop for one step.
     fn step(&mut self, rig: &mut Rig) {
-        let group = 1 + self.random.below(3) as u32;
+        let group = 1 + self.rng.u32(..3);
         let log = rig.group(group);
         let history = self.groups.get_mut(&group).unwrap();
         let mut now = history.states.last().unwrap().clone();
         let last = now.last();
-        match self.random.below(20) {
+        match self.rng.u64(..20) {
             0..=6 => {
-                self.terms += self.random.below(4) / 3;
+                self.terms += self.rng.u64(..4) / 3;
                 let first = last.map_or(1, |last| last.index + 1);
-                let count = 1 + self.random.below(4);
-                let bytes = 30 + self.random.below(700) as usize;
+                let count = 1 + self.rng.u64(..4);
+                let bytes = 30 + self.rng.usize(..700);
                 let new = entries(group, self.terms, first..first + count, bytes);
                 // A part of a large append may survive if it was not acknowledged.
                 for entry in &new[..new.len() - 1] {
@@ -74,16 +76,13 @@ impl Workload {
                 log.append(new, self.acks.done((group, history.states.len())));
             }
             7 | 8 => {
-                let vote = Vote {
-                    term: now.vote.map_or(1, |vote| vote.term + 1),
-                    node: self.random.below(3),
-                    committed: self.random.below(2) == 0,
-                };
+                let vote =
+                    Vote { term: now.vote.map_or(1, |vote| vote.term + 1), node: self.rng.u64(..3), committed: self.rng.u64(..2) == 0 };
                 now.vote = Some(vote);
                 log.save_vote(vote, self.acks.done((group, history.states.len())));
             }
             9 => {
-                let after = last.map_or(0, |last| last.index).saturating_sub(self.random.below(5));
+                let after = last.map_or(0, |last| last.index).saturating_sub(self.rng.u64(..5));
                 let after = after.max(now.purged.map_or(0, |purged| purged.index));
                 now.entries.retain(|entry| entry.id.index <= after);
                 if now.committed.is_some_and(|committed| committed.index > after) {
@@ -92,7 +91,7 @@ impl Workload {
                 log.truncate_after(Some(after));
             }
             10 | 11 => {
-                let keep = self.random.below(8) as usize;
+                let keep = self.rng.usize(..8);
                 let Some(upto) = now.entries.iter().rev().nth(keep).map(|entry| entry.id) else { return };
                 now.entries.retain(|entry| entry.id.index > upto.index);
                 now.purged = Some(upto);
@@ -103,12 +102,12 @@ impl Workload {
                 now.committed = Some(id);
                 log.save_committed(id);
             }
-            13 if self.random.below(6) == 0 => {
+            13 if self.rng.u64(..6) == 0 => {
                 now = Expected::default();
                 log.drop_group();
             }
             13..=18 => {
-                rig.writer.step(self.random.below(4) == 0);
+                rig.writer.step(self.rng.u64(..4) == 0);
                 return self.collect();
             }
             _ => {
@@ -161,17 +160,17 @@ fn run(work: &mut Workload, rig: &mut Rig, steps: usize) {
 }
 
 /// Opens the log after `cuts` interrupted attempts.
-fn reopen_under_fire(disk: &SimDisk, random: &mut Random, cuts: u64, what: &str) -> Rig {
+fn reopen_under_fire(disk: &SimDisk, rng: &mut Rng, cuts: u64, what: &str) -> Rig {
     for cut in 0..cuts {
-        disk.crash_at(1 + random.below(6));
+        disk.crash_at(1 + rng.u64(..6));
         if let Ok(mut rig) = Rig::open(disk, crash_options()) {
             rig.keeper.step();
             drop(rig);
         }
-        if random.below(2) == 0 {
+        if rng.u64(..2) == 0 {
             disk.kill();
         } else {
-            disk.crash(random.below(1 << 60) + cut);
+            disk.crash(rng.u64(..1 << 60) + cut);
         }
         disk.restart();
     }
@@ -184,7 +183,7 @@ fn crash_and_check(seed: u64, first_cut: u64, kill: bool) -> bool {
     let disk = SimDisk::new();
     let mut rig = Rig::open(&disk, crash_options()).unwrap();
     let mut work = Workload::new(seed);
-    let mut random = Random(seed ^ first_cut << 20);
+    let mut rng = Rng::with_seed(seed ^ first_cut << 20);
     disk.crash_at(first_cut);
     let mut cut = None;
     for round in 0..3 {
@@ -195,12 +194,12 @@ fn crash_and_check(seed: u64, first_cut: u64, kill: bool) -> bool {
         if kill {
             disk.kill()
         } else {
-            disk.crash(random.below(1 << 60))
+            disk.crash(rng.u64(..1 << 60))
         }
         disk.restart();
-        rig = reopen_under_fire(&disk, &mut random, first_cut % 3, &what);
+        rig = reopen_under_fire(&disk, &mut rng, first_cut % 3, &what);
         work.check(&rig, &format!("{what}, round {round}"));
-        disk.crash_at(1 + random.below(200));
+        disk.crash_at(1 + rng.u64(..200));
     }
     cut == Some(true)
 }

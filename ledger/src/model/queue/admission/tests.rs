@@ -28,23 +28,17 @@ fn terms(active_max: u32, rate_max: u32, session: Millis) -> QueueTerms {
     }
 }
 
-struct Random(u64);
+struct Random(fastrand::Rng);
 
 impl Random {
-    /// From 0 to 1.
-    fn next(&mut self) -> f64 {
-        self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
-        (self.0 >> 11) as f64 / (1_u64 << 53) as f64
-    }
-
     /// Seconds with this mean, distributed exponentially.
     fn wait(&mut self, mean: f64) -> u64 {
-        1 + (-mean * (1.0 - self.next()).ln()) as u64
+        1 + (-mean * (1.0 - self.0.f64()).ln()) as u64
     }
 
     /// How many seats a person buys: 1.82 on average.
     fn basket(&mut self) -> u32 {
-        let percent = self.next() * 100.0;
+        let percent = self.0.f64() * 100.0;
         1 + [51.0, 78.0, 92.0, 97.0].iter().map(|&limit| u32::from(percent >= limit)).sum::<u32>()
     }
 }
@@ -99,7 +93,7 @@ struct Course {
 /// Sells all seats. `drawn` people joined early, `late` others join in second `late_at`, and a share of all of them stays away.
 fn sale(drawn: u64, (late, late_at): (u64, u64), stay_away: f64, habits: Habits) -> Course {
     let terms = terms(habits.active_max, habits.rate_max, habits.session);
-    let (mut random, mut admission, mut course) = (Random(1), Admission::new(habits.rate_max), Course::default());
+    let (mut random, mut admission, mut course) = (Random(fastrand::Rng::with_seed(1)), Admission::new(habits.rate_max), Course::default());
     if drawn == 0 {
         admission.threshold = FIRST_LATE;
     }
@@ -123,7 +117,7 @@ fn sale(drawn: u64, (late, late_at): (u64, u64), stay_away: f64, habits: Habits)
                     if let Some(second) = admission.second_mut(second) {
                         second.choosing -= 1;
                     }
-                    let (event, at) = match (random.next() < ABANDON, random.next() < habits.expire) {
+                    let (event, at) = match (random.0.f64() < ABANDON, random.0.f64() < habits.expire) {
                         (false, _) => (Event::Pay, now + random.wait(habits.pay)),
                         (true, true) => (Event::Abandon, now + habits.ttl),
                         (true, false) => (Event::Abandon, now + random.wait(habits.pay)),
@@ -153,8 +147,8 @@ fn sale(drawn: u64, (late, late_at): (u64, u64), stay_away: f64, habits: Habits)
         assert!(turn <= 2 * u64::from(habits.rate_max) + 1, "the turn of {turn} people came in second {now}");
         below += turn;
         for _ in 0..turn {
-            if random.next() >= stay_away {
-                *arrivals.entry(now + 1 + (random.next() * habits.poll) as u64).or_default() += 1;
+            if random.0.f64() >= stay_away {
+                *arrivals.entry(now + 1 + (random.0.f64() * habits.poll) as u64).or_default() += 1;
             }
         }
     }
