@@ -4,12 +4,11 @@
 
 mod meter;
 
-use std::collections::BTreeSet;
 use std::fs;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use boxoffice_tests::binary;
-use boxoffice_tests::fuzz::{Mutator, TARGETS, Target, folder, kept, real};
+use boxoffice_tests::fuzz::{Mutator, TARGETS, Target, regressions, seeds};
 
 /// The memory that a decoder may allocate: a constant part for buffers of fixed size, and a part for each byte of input.
 const BYTES_ALWAYS: usize = 8 << 20;
@@ -46,14 +45,17 @@ fn crc(input: &[u8]) -> u64 {
 #[test]
 fn every_decoder_handles_mutated_inputs() {
     let (mut faults, (times, seed)) = (Vec::new(), effort());
+    let seeds = seeds().expect("seeds can be generated");
     for target in &TARGETS {
-        let seeds = kept(target.name).unwrap_or_else(|error| panic!("{}: {error}", target.name));
+        for input in regressions(target.name).expect("the files can be read") {
+            faults.extend(call(target, &input).err().map(|what| keep(target, &input, &what)));
+        }
         let mut mutator = Mutator::new(crc(target.name.as_bytes()).wrapping_add(seed));
         let (begun, inputs) = (std::time::Instant::now(), target.inputs.saturating_mul(times));
         let mut accepted = 0;
         for number in 0..inputs.saturating_add(8) {
             // Mutations rarely produce the shortest inputs.
-            let input = if number < 8 { vec![number as u8; number as usize / 2] } else { mutator.input(&seeds) };
+            let input = if number < 8 { vec![number as u8; number as usize / 2] } else { mutator.input(&seeds[target.name]) };
             match call(target, &input) {
                 Ok(yes) => accepted += u32::from(yes),
                 Err(what) => faults.push(keep(target, &input, &what)),
@@ -66,15 +68,16 @@ fn every_decoder_handles_mutated_inputs() {
 
 #[test]
 fn seeds_are_accepted_and_flipped_bits_are_detected() {
-    if std::env::var_os("UPDATE_SEEDS").is_some() {
-        write_seeds();
-    }
     let mut complaints = Vec::new();
+    let seeds = seeds().expect("seeds can be generated");
     for target in &TARGETS {
-        let seeds = kept(target.name).unwrap_or_else(|error| panic!("{}: {error}", target.name));
-        for seed in &seeds {
+        for seed in &seeds[target.name] {
             if !(target.run)(seed) {
-                complaints.push(keep(target, seed, "a seed is refused (after a change of its format, run the tests with UPDATE_SEEDS=1)"));
+                complaints.push(keep(
+                    target,
+                    seed,
+                    "a seed is refused (if the ledger's format changed, run its tests with UPDATE_SEEDS=1)",
+                ));
             }
             // For long seeds, only some bits are flipped, at different positions within a byte.
             let step = if seed.len() > 256 { 29 } else { 1 };
@@ -88,30 +91,4 @@ fn seeds_are_accepted_and_flipped_bits_are_detected() {
         }
     }
     assert!(complaints.is_empty(), "{}", complaints.join("\n"));
-}
-
-/// Writes all seeds again, with the current encoders.
-fn write_seeds() {
-    for (name, seeds) in real().expect("seeds can be made") {
-        let folder = folder(name);
-        let _ = fs::remove_dir_all(&folder);
-        fs::create_dir_all(&folder).expect("the folder can be made");
-        for (number, seed) in seeds.iter().enumerate() {
-            fs::write(folder.join(format!("{number:03}")), seed).expect("a seed can be written");
-        }
-    }
-}
-
-#[test]
-fn the_fuzzer_knows_the_same_targets() {
-    let root = binary::source_tree().join("fuzz");
-    let manifest: toml::Table = fs::read_to_string(root.join("Cargo.toml")).expect("it is there").parse().expect("TOML");
-    let listed: BTreeSet<String> =
-        manifest["bin"].as_array().expect("a list").iter().map(|one| one["name"].as_str().expect("a name").to_owned()).collect();
-    let known: BTreeSet<String> = TARGETS.iter().map(|target| target.name.to_owned()).collect();
-    assert_eq!(listed, known);
-    for name in known {
-        let text = fs::read_to_string(root.join(format!("fuzz_targets/{name}.rs"))).unwrap_or_else(|error| panic!("{name}: {error}"));
-        assert!(text.contains(&format!("fuzz::run(\"{name}\", bytes)")), "{name}");
-    }
 }

@@ -10,15 +10,12 @@ mod mutate;
 mod seeds;
 mod words;
 
-use std::path::PathBuf;
-
-use crate::binary;
 pub use mutate::Mutator;
-pub use seeds::real;
+pub use seeds::{regressions, seeds};
 
 #[derive(Clone, Copy)]
 pub struct Target {
-    /// The name of the fuzz target, and of the folder with its seeds.
+    /// The value of `FUZZ_TARGET` that selects it.
     pub name: &'static str,
     pub run: fn(&[u8]) -> bool,
     /// The number of mutated inputs in the tests.
@@ -71,27 +68,3 @@ pub const TARGETS: [Target; 33] = [
     plain("listings", imports::listings, 800),
     plain("fixtures", imports::fixtures, 1500),
 ];
-
-/// Calls a decoder by its name, for the fuzzer.
-///
-/// # Panics
-/// When there is no such decoder, or it breaks a guarantee.
-pub fn run(name: &str, bytes: &[u8]) {
-    let target = TARGETS.iter().find(|target| target.name == name).expect("a target of this name");
-    let _ = (target.run)(bytes);
-}
-
-/// The folder with the seeds of a target.
-pub fn folder(name: &str) -> PathBuf {
-    binary::source_tree().join("fuzz/seeds").join(name)
-}
-
-/// The seeds of a target, in the order of their file names.
-///
-/// # Errors
-/// When the folder cannot be read.
-pub fn kept(name: &str) -> std::io::Result<Vec<Vec<u8>>> {
-    let mut files = std::fs::read_dir(folder(name))?.map(|file| Ok(file?.path())).collect::<std::io::Result<Vec<_>>>()?;
-    files.sort();
-    files.into_iter().map(std::fs::read).collect()
-}

@@ -1,13 +1,14 @@
 //! Checks that the tests of all three machines share: round trips through the encoding, snapshots, and replays.
 //!
-//! With `UPDATE_SEEDS` set, the round trips also write their bytes to `fuzz/seeds`.
+//! With `UPDATE_SEEDS` set, the round trips also write their bytes to `fuzz/ledger-seeds.txt`.
 
 use alloc::format;
 use alloc::vec::Vec;
 use core::fmt::Debug;
-use std::path::Path;
+use std::sync::Mutex;
 use std::{env, fs};
 
+use crate::ids::Hex;
 use crate::machine::Machine;
 use crate::outcome::Reply;
 use crate::time::Timestamp;
@@ -89,14 +90,16 @@ fn encode_reply<M: Machine<Outcome: Debug + PartialEq>>(reply: &Reply<M::Outcome
     bytes
 }
 
-/// Replaces the seeds of a fuzz target that have this name, if `UPDATE_SEEDS` is set.
+/// Replaces the seeds of a fuzz target that have this name, if `UPDATE_SEEDS` is set. They share one line of the file.
 pub(crate) fn write_seeds(target: &str, name: &str, seeds: Vec<Vec<u8>>) {
+    static FILE: Mutex<&str> = Mutex::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../fuzz/ledger-seeds.txt"));
     if env::var_os("UPDATE_SEEDS").is_none() {
         return;
     }
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../fuzz/seeds").join(target);
-    let path = |number: usize| folder.join(format!("{name}-{number:02}"));
-    fs::create_dir_all(&folder).unwrap();
-    seeds.iter().enumerate().for_each(|(number, seed)| fs::write(path(number), seed).unwrap());
-    (seeds.len()..).map(path).take_while(|path| path.exists()).for_each(|path| fs::remove_file(path).unwrap());
+    let (path, key) = (FILE.lock().unwrap(), format!("{target} {name} "));
+    let old = fs::read_to_string(*path).unwrap();
+    let new = key.clone() + &seeds.iter().map(|seed| format!("{}", Hex(seed))).collect::<Vec<_>>().join(" ");
+    let mut lines: Vec<&str> = old.lines().filter(|line| !line.starts_with(&key)).chain((!seeds.is_empty()).then_some(&*new)).collect();
+    lines.sort_unstable();
+    fs::write(*path, lines.join("\n") + "\n").unwrap();
 }

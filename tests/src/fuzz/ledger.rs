@@ -53,6 +53,11 @@ fn machine<M: Machine>(bytes: &[u8]) -> Option<M> {
     M::read_snapshot(&mut frames(bytes).into_iter()).ok()
 }
 
+/// The ledger after the basic scenario of its unit tests.
+fn basic_ledger<M: Machine>(target: &str) -> M {
+    super::seeds::ledger_seeds().find(|seed| (seed.0, seed.1) == (target, "basic")).and_then(|seed| machine(&seed.2)).expect(OUTDATED)
+}
+
 fn snapshot<M: Machine>(bytes: &[u8]) -> bool {
     let Some(machine) = machine::<M>(bytes) else { return false };
     let mut written = Vec::new();
@@ -66,22 +71,19 @@ fn snapshot<M: Machine>(bytes: &[u8]) -> bool {
 /// See [`command`].
 pub fn catalog_command(bytes: &[u8]) -> bool {
     static LIVED: OnceLock<CatalogLedger> = OnceLock::new();
-    let seed = include_bytes!("../../../fuzz/seeds/catalog_snapshot/basic-00");
-    command(bytes, LIVED.get_or_init(|| machine(seed).expect(OUTDATED)))
+    command(bytes, LIVED.get_or_init(|| basic_ledger("catalog_snapshot")))
 }
 
 /// See [`command`].
 pub fn seat_command(bytes: &[u8]) -> bool {
     static LIVED: OnceLock<SeatLedger> = OnceLock::new();
-    let seed = include_bytes!("../../../fuzz/seeds/seat_snapshot/basic-00");
-    command(bytes, LIVED.get_or_init(|| machine(seed).expect(OUTDATED)))
+    command(bytes, LIVED.get_or_init(|| basic_ledger("seat_snapshot")))
 }
 
 /// See [`command`].
 pub fn account_command(bytes: &[u8]) -> bool {
     static LIVED: OnceLock<AccountLedger> = OnceLock::new();
-    let seed = include_bytes!("../../../fuzz/seeds/account_snapshot/basic-00");
-    command(bytes, LIVED.get_or_init(|| machine(seed).expect(OUTDATED)))
+    command(bytes, LIVED.get_or_init(|| basic_ledger("account_snapshot")))
 }
 
 /// A reply of the catalog group.

@@ -4,12 +4,13 @@ use std::collections::BTreeMap;
 use std::fs;
 
 use boxoffice_import::demo;
+use boxoffice_ledger::ids::hex_bytes;
 use serde_json::{Value, json};
 
 use crate::binary;
 
-/// The seeds of all targets but the ledger's, by name. The ledger's own tests write those.
-pub fn real() -> anyhow::Result<BTreeMap<&'static str, Vec<Vec<u8>>>> {
+/// Valid inputs for all targets, by name.
+pub fn seeds() -> anyhow::Result<BTreeMap<&'static str, Vec<Vec<u8>>>> {
     let mut all: BTreeMap<&'static str, Vec<Vec<u8>>> = BTreeMap::new();
     let mut add = |name: &'static str, bytes: Vec<u8>| all.entry(name).or_default().push(bytes);
     for (name, bytes) in boxoffice_raft::testing::fuzz::seeds()
@@ -19,6 +20,7 @@ pub fn real() -> anyhow::Result<BTreeMap<&'static str, Vec<Vec<u8>>>> {
     {
         add(name, bytes);
     }
+    ledger_seeds().for_each(|(target, _, bytes)| add(target, bytes));
     let root = binary::source_tree();
     for name in ["one-node", "three-nodes"] {
         add("configuration", fs::read(root.join(format!("cluster-config/examples/{name}.toml")))?);
@@ -40,6 +42,22 @@ pub fn real() -> anyhow::Result<BTreeMap<&'static str, Vec<Vec<u8>>>> {
     add("listings", few(&fs::read_to_string(root.join("demo/events/nyphil-2024-25.json"))?, "programs")?);
     add("listings", fs::read_to_string(root.join("demo/events/tech-conferences-2026-general.json")).and_then(|text| first(&text, 3))?);
     Ok(all)
+}
+
+/// The inputs that once found a bug in a target: the files in `fuzz/regressions/NAME`.
+pub fn regressions(target: &str) -> std::io::Result<Vec<Vec<u8>>> {
+    let files = fs::read_dir(binary::source_tree().join("fuzz/regressions").join(target));
+    files.into_iter().flatten().map(|file| fs::read(file?.path())).collect()
+}
+
+/// The target, scenario and bytes of each seed of the ledger. They are recorded, because only the ledger's unit tests have the scenarios.
+pub(super) fn ledger_seeds() -> impl Iterator<Item = (&'static str, &'static str, Vec<u8>)> {
+    include_str!("../../../fuzz/ledger-seeds.txt").lines().flat_map(|line| {
+        let mut words = line.split(' ');
+        let (target, scenario) = words.next().zip(words.next()).expect("a line starts with two names");
+        let bytes = |hex: &str| (0..hex.len()).step_by(2).flat_map(|at| hex_bytes::<1>(&hex[at..at + 2]).expect("two digits")).collect();
+        words.map(move |hex| (target, scenario, bytes(hex)))
+    })
 }
 
 /// Small plans in each format.

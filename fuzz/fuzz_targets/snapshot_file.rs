@@ -1,4 +1,0 @@
-//! See `tests/src/fuzz.rs`.
-#![no_main]
-
-libfuzzer_sys::fuzz_target!(|bytes: &[u8]| boxoffice_tests::fuzz::run("snapshot_file", bytes));
