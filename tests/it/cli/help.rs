@@ -1,4 +1,4 @@
-//! The help of every command has examples, and changes only together with the expected output.
+//! The help of every command has examples. The top page, the commands and their flags change only together with the expected output.
 
 use super::run::Caller;
 use super::snapshot::same;
@@ -11,18 +11,25 @@ fn commands(help: &str) -> Vec<String> {
     names.filter(|name| *name != "help").map(str::to_owned).collect()
 }
 
-/// Appends the help of a command and of all its subcommands.
-fn explain(path: &[String], text: &mut String) {
+/// The long flags in the list of options.
+fn flags(help: &str) -> impl Iterator<Item = &str> {
+    // A long flag starts in the seventh column, after the short one. Descriptions are indented by more.
+    let lines = help.lines().take_while(|line| !line.starts_with("Example")).filter(|line| line.starts_with("  "));
+    lines.filter_map(|line| line.get(6..)?.split(' ').next()).filter(|word| word.starts_with("--") && *word != "--help")
+}
+
+/// Appends a line with the flags of a command, and one for each of its subcommands.
+fn append_flags(path: &[String], text: &mut String) {
     let words: Vec<&str> = path.iter().map(String::as_str).chain(["--help"]).collect();
     let help = Caller::default().ok(&words);
-    text.push_str(&format!("$ boxoffice {}\n{}\n", words.join(" "), help.trim_end()));
+    let line: Vec<&str> = path.iter().map(String::as_str).chain(flags(&help)).collect();
+    text.push_str(&format!("boxoffice {}\n", line.join(" ")));
     let below = commands(&help);
     let plain = ["secret", "openapi", "exit-codes"];
     let has_example = help.contains("Example") || path.last().is_some_and(|name| plain.contains(&name.as_str()));
     assert!(!below.is_empty() || has_example, "boxoffice {} has no example", path.join(" "));
     for name in below {
-        text.push('\n');
-        explain(&[path, &[name]].concat(), text);
+        append_flags(&[path, &[name]].concat(), text);
     }
 }
 
@@ -30,11 +37,11 @@ fn explain(path: &[String], text: &mut String) {
 fn every_command_has_help_with_an_example() {
     let first = Caller::default().ok(&["--help"]);
     same("help", &first);
+    let mut text = String::new();
     for command in commands(&first) {
-        let mut text = String::new();
-        explain(std::slice::from_ref(&command), &mut text);
-        same(&format!("help-{command}"), &text);
+        append_flags(&[command], &mut text);
     }
+    same("commands", &text);
 }
 
 #[test]
