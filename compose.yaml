@@ -59,7 +59,7 @@ services:
     profiles: [once]
     command: >-
       cluster init --dir /var/lib/boxoffice --shared --cluster boxoffice --node n1 --node n2 --node n3
-      --at /etc/boxoffice --data /var/lib/boxoffice --backup-dir /mnt/backups
+      --config-dir /etc/boxoffice --data-dir /var/lib/boxoffice --backup-dir /mnt/backups
       --public-url http://localhost:8080 --proxy 172.30.74.10
     volumes: ["config:/var/lib/boxoffice"]
 

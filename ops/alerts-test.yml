@@ -216,8 +216,8 @@ tests:
   - {series: 'boxoffice_build_info{job="boxoffice",instance="n2",version="1.0.0"}', values: '1x230'}
   - {series: 'boxoffice_group_digest_mismatches_total{job="boxoffice",instance="n1",group="3"}', values: '0x230'}
   - {series: 'boxoffice_group_digest_mismatches_total{job="boxoffice",instance="n1",group="4"}', values: '0x10 2x220'}
-  - {series: 'boxoffice_setting_differs{job="boxoffice",instance="n1",setting="tickets"}', values: '1x230'}
-  - {series: 'boxoffice_setting_differs{job="boxoffice",instance="n1",setting="groups"}', values: '0x230'}
+  - {series: 'boxoffice_setting_mismatches{job="boxoffice",instance="n1",setting="tickets"}', values: '1x230'}
+  - {series: 'boxoffice_setting_mismatches{job="boxoffice",instance="n1",setting="groups"}', values: '0x230'}
   - {series: 'boxoffice_disk_free_bytes{job="boxoffice",instance="n1"}', values: '1000000000x230'}
   - {series: 'boxoffice_disk_free_bytes{job="boxoffice",instance="n2"}', values: '9000000000x230'}
   - {series: 'boxoffice_backup_exists{job="boxoffice",instance="n1"}', values: '0x100 1x130'}

@@ -79,7 +79,7 @@ groups:
     annotations:
       summary: "nodes have run different versions for an hour: upgrade the remaining nodes"
   - alert: BoxofficeSettings
-    expr: max by (setting) (boxoffice_setting_differs) > 0
+    expr: max by (setting) (boxoffice_setting_mismatches) > 0
     for: 15m
     labels:
       severity: warn
@@ -210,7 +210,7 @@ groups:
     annotations:
       summary: "a payment is disputed"
   - alert: BoxofficeCertificate
-    expr: min(boxoffice_certificate_seconds_left) < 30 * 86400
+    expr: min(boxoffice_certificate_remaining_seconds) < 30 * 86400
     labels:
       severity: warn
     annotations:

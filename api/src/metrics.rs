@@ -35,7 +35,7 @@ pub struct Metrics {
     unavailable: Histogram,
     responses: Counters,
     refusals: Counters,
-    bad_handshakes: Counter,
+    handshake_failures: Counter,
 }
 
 impl Default for Metrics {
@@ -47,7 +47,7 @@ impl Default for Metrics {
             unavailable: histogram(),
             responses: Counters::new(CLASSES.len()),
             refusals: Counters::new(Code::all().count()),
-            bad_handshakes: Counter::default(),
+            handshake_failures: Counter::default(),
         }
     }
 }
@@ -71,7 +71,7 @@ impl Metrics {
 
     /// Counts a failed TLS handshake.
     pub fn handshake_failed(&self) {
-        self.bad_handshakes.inc();
+        self.handshake_failures.inc();
     }
 
     /// All metrics as text.
@@ -87,9 +87,9 @@ impl Metrics {
         );
         registry.register("http_write_seconds", "Like http_read_seconds, for all other methods", self.writes.clone());
         registry.register("http_unavailable_seconds", "Time to refuse requests with status 503", self.unavailable.clone());
-        registry.register("http_answers", "Responses by status class", self.responses.family.clone());
-        registry.register("http_problems", "Error responses by error code", self.refusals.family.clone());
-        registry.register("http_bad_handshakes", "Failed TLS handshakes", self.bad_handshakes.clone());
+        registry.register("http_responses", "Responses by status class", self.responses.family.clone());
+        registry.register("http_errors", "Error responses by error code", self.refusals.family.clone());
+        registry.register("http_tls_handshake_failures", "Failed TLS handshakes", self.handshake_failures.clone());
         registry.register_collector(Box::new(Node(measures)));
         let mut text = String::new();
         encode(&mut text, &registry)?;
@@ -126,6 +126,9 @@ impl Collector for Node {
             match values {
                 Values::Counter(samples) => {
                     each(encoder.encode_descriptor(name, help, None, MetricType::Counter)?, samples, ConstCounter::new)?;
+                }
+                Values::FloatCounter(value) => {
+                    ConstCounter::new(*value).encode(encoder.encode_descriptor(name, help, None, MetricType::Counter)?)?;
                 }
                 Values::Gauge(samples) => {
                     each(encoder.encode_descriptor(name, help, None, MetricType::Gauge)?, samples, ConstGauge::new)?;
@@ -178,8 +181,8 @@ mod tests {
             ])
             .unwrap();
         for line in [
-            "boxoffice_http_answers_total{class=\"2xx\"} 1",
-            "boxoffice_http_problems_total{code=\"seat_unavailable\"} 1",
+            "boxoffice_http_responses_total{class=\"2xx\"} 1",
+            "boxoffice_http_errors_total{code=\"seat_unavailable\"} 1",
             "boxoffice_http_read_seconds_bucket{le=\"0.005\"} 1",
             "boxoffice_http_write_seconds_count 1",
             "boxoffice_log_fsyncs_total 7",

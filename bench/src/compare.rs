@@ -45,7 +45,7 @@ pub struct CompareArgs {
     rounds: u32,
     /// Duration of each measurement in a round, in milliseconds.
     #[arg(long, default_value_t = 2_000, value_parser = clap::value_parser!(u64).range(10..=600_000))]
-    millis: u64,
+    duration_ms: u64,
     /// How to print the result.
     #[arg(short, long, value_enum, default_value_t = Output::Table)]
     output: Output,
@@ -99,7 +99,7 @@ impl Bench {
             clients: args.clients,
             generator: Builder::new_current_thread().enable_all().build()?,
             bare_runtime: Builder::new_multi_thread().worker_threads(threads).thread_name(BARE).enable_all().build()?,
-            length: Duration::from_millis(args.millis),
+            length: Duration::from_millis(args.duration_ms),
             rounds: args.rounds,
             output: args.output,
             cluster,

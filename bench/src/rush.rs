@@ -66,18 +66,18 @@ const LINE_MIN: usize = 1_000;
 
 /// Arguments.
 #[derive(Args, Debug)]
-#[command(after_help = "Examples:\n  boxoffice rush --own rush-data --report rush.html\n  \
+#[command(after_help = "Examples:\n  boxoffice rush --local rush-data --report rush.html\n  \
                   boxoffice rush --config n1.toml --people 10000000 --seats 94000 --report rush.html\n  \
-                  boxoffice rush --own rush-data --fault kill-leader@join:50% --fault kill-leader@sold:40%")]
+                  boxoffice rush --local rush-data --fault kill-leader@join:50% --fault kill-leader@sold:40%")]
 pub struct RushArgs {
     /// A node's configuration, for the cluster's name, secret and addresses.
-    #[arg(long, env = "BOXOFFICE_CONFIG", value_name = "FILE", required_unless_present = "own")]
+    #[arg(long, env = "BOXOFFICE_CONFIG", value_name = "FILE", required_unless_present = "local")]
     pub config: Option<PathBuf>,
     /// Start three nodes and a sandbox payment provider for this run, with their files in this new directory.
     #[arg(long, value_name = "DIR")]
-    pub own: Option<PathBuf>,
-    /// With --own: start this many shards, with three nodes each.
-    #[arg(long, value_name = "N", default_value_t = 1, requires = "own", value_parser = clap::value_parser!(u16).range(1..=4))]
+    pub local: Option<PathBuf>,
+    /// With --local: start this many shards, with three nodes each.
+    #[arg(long, value_name = "N", default_value_t = 1, requires = "local", value_parser = clap::value_parser!(u16).range(1..=4))]
     pub shards: u16,
     /// Number of people who want seats.
     #[arg(long, default_value_t = 20_000, value_parser = clap::value_parser!(u32).range(1..=100_000_000))]
@@ -95,7 +95,7 @@ pub struct RushArgs {
     /// node is started again after 5 s.
     #[arg(long, value_name = "kill-leader@join|sold:PERCENT")]
     fault: Vec<Fault>,
-    /// A program that kills and starts nodes, for faults without --own. It is called with `kill` or `start`, and the number of the node.
+    /// A program that kills and starts nodes, for faults without --local. It is called with `kill` or `start`, and the number of the node.
     #[arg(long, value_name = "PROGRAM")]
     on_fault: Option<PathBuf>,
     /// Concurrent connections of people who join or wait. Default: 1,000 to 3,000, by the number of people.
@@ -122,7 +122,7 @@ fn speed(text: &str) -> Result<f64, String> {
 pub fn run(args: &RushArgs, config: &Path, own: Option<Arc<dyn Machines>>) -> anyhow::Result<ExitCode> {
     boxoffice_node::process::files::raise_limit();
     let machines = own.or_else(|| args.on_fault.clone().map(|program| Arc::new(Program(program)) as Arc<dyn Machines>));
-    ensure!(args.fault.is_empty() || machines.is_some(), "--fault needs --own or --on-fault");
+    ensure!(args.fault.is_empty() || machines.is_some(), "--fault needs --local or --on-fault");
     let cluster = Rc::new(Cluster::open(config, &[])?);
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     let outcome = LocalSet::new().block_on(&runtime, perform(args, &cluster, machines))?;

@@ -114,7 +114,7 @@ pub async fn create_event(client: &mut Client, venue: &str, seats: u32, price: u
         "currency": "EUR",
         "prices": [price],
         "per_user_limit": 0,
-        "lapses_max": 0,
+        "abandoned_holds_max": 0,
     });
     for (name, value) in more.as_object().into_iter().flatten() {
         event[name] = value.clone();

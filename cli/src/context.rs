@@ -100,13 +100,13 @@ pub fn run(command: ContextCommand) -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-const COLUMNS: Columns = &[("used", "/used"), ("name", "/name"), ("endpoint", "/endpoint"), ("token_file", "/token_file")];
+const COLUMNS: Columns = &[("current", "/current"), ("name", "/name"), ("endpoint", "/endpoint"), ("token_file", "/token_file")];
 
 fn list(contexts: &Contexts, output: Output) {
     let line = |(name, context): (&String, &Context)| {
         let is_used = contexts.current.as_ref() == Some(name);
         let used: Value = if output == Output::Table { if is_used { "*" } else { "" }.into() } else { is_used.into() };
-        json!({"used": used, "name": name, "endpoint": context.endpoint, "token_file": context.token_file})
+        json!({"current": used, "name": name, "endpoint": context.endpoint, "token_file": context.token_file})
     };
     let lines: Vec<Value> = contexts.context.iter().map(line).collect();
     print_list(output, &json!({"object": "list", "data": lines, "has_more": false}), COLUMNS);

@@ -16,9 +16,9 @@ pub struct Backup {
     /// with the data.
     pub dir: Option<PathBuf>,
     /// Hours between two full backups.
-    pub every_hours: u32,
+    pub interval_hours: u32,
     /// Seconds between two additions of new log entries to the latest backup. This much is lost if all nodes are lost.
-    pub ship_seconds: u32,
+    pub ship_interval_s: u32,
     /// Number of full backups to keep.
     pub keep: u32,
     /// Limit for reading and compressing snapshots and log entries, in MiB per second, so that backups do not slow down bookings.
@@ -32,14 +32,14 @@ pub struct Backup {
 
 impl Default for Backup {
     fn default() -> Self {
-        let (every_hours, ship_seconds, keep, mib_per_second) = (24, 60, 7, 16);
-        Self { enabled: true, dir: None, every_hours, ship_seconds, keep, mib_per_second, key_file: None, s3: None }
+        let (interval_hours, ship_interval_s, keep, mib_per_second) = (24, 60, 7, 16);
+        Self { enabled: true, dir: None, interval_hours, ship_interval_s, keep, mib_per_second, key_file: None, s3: None }
     }
 }
 
 /// One year in hours, and one day in seconds.
-const EVERY_HOURS_MAX: u32 = 8_760;
-const SHIP_SECONDS_MAX: u32 = 86_400;
+const INTERVAL_HOURS_MAX: u32 = 8_760;
+const SHIP_INTERVAL_S_MAX: u32 = 86_400;
 
 impl Backup {
     /// All mistakes in the section.
@@ -50,8 +50,8 @@ impl Backup {
         }
         found.extend(self.s3.as_ref().and_then(|bucket| bucket.error("backup")));
         let numbers = [
-            ("every_hours", self.every_hours, EVERY_HOURS_MAX),
-            ("ship_seconds", self.ship_seconds, SHIP_SECONDS_MAX),
+            ("interval_hours", self.interval_hours, INTERVAL_HOURS_MAX),
+            ("ship_interval_s", self.ship_interval_s, SHIP_INTERVAL_S_MAX),
             ("keep", self.keep, 1_000),
             ("mib_per_second", self.mib_per_second, 100_000),
         ];
@@ -71,7 +71,7 @@ mod tests {
     #[test]
     fn the_defaults_are_valid_and_mistakes_are_reported() {
         assert_eq!(Backup::default().errors(), Vec::<String>::new());
-        let text = "dir = \"x\"\nkeep = 0\nship_seconds = 100000\n\
+        let text = "dir = \"x\"\nkeep = 0\nship_interval_s = 100000\n\
                     [s3]\nbucket = \"b\"\nregion = \"r\"\nendpoint = \"x\"\naccess_key_file = \"a\"\nsecret_key_file = \"s\"\n";
         let backup: Backup = toml::from_str(text).unwrap();
         assert_eq!(backup.errors().len(), 4, "{:?}", backup.errors());

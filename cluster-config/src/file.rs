@@ -150,7 +150,7 @@ pub struct Limits {
     /// Requests per minute from one account.
     pub user_per_minute: u32,
     /// Registrations and log-ins per minute from one address.
-    pub log_ins_per_minute: u32,
+    pub logins_per_minute: u32,
     /// Concurrent requests. Further ones are refused.
     pub requests_max: usize,
     /// Open live sockets.
@@ -173,7 +173,7 @@ impl Default for Limits {
             metrics_readers: Vec::new(),
             address_per_minute: 6_000,
             user_per_minute: 3_000,
-            log_ins_per_minute: 20,
+            logins_per_minute: 20,
             requests_max: 4096,
             sockets_max: 10_000,
             connections_max: 20_000,

@@ -46,7 +46,7 @@ pub struct Payment {
     /// pending payments.
     pub return_url: Option<String>,
     /// Time for buyers to confirm a payment at their bank (3-D Secure), in seconds, 1 to 600. Then the attempt is cancelled. `None` = 600.
-    pub bank_time_s: Option<u64>,
+    pub authentication_timeout_s: Option<u64>,
     /// The requests per second that the provider accepts from this cluster. The nodes share them equally. `None` = no limit. It must be the
     /// same on every node.
     pub requests_per_second: Option<u32>,
@@ -55,8 +55,8 @@ pub struct Payment {
 /// Most webhook secrets at the same time.
 const SECRETS_MAX: usize = 4;
 
-/// Longest `bank_time_s`. The ledger cancels every attempt that is not authorized after this time.
-const BANK_TIME_S_MAX: u64 = 600;
+/// Longest `authentication_timeout_s`. The ledger cancels every attempt that is not authorized after this time.
+const AUTHENTICATION_TIMEOUT_S_MAX: u64 = 600;
 
 impl Payment {
     /// All mistakes in the section.
@@ -92,8 +92,8 @@ impl Payment {
         if let Some(url) = self.return_url.as_deref().filter(|url| host(url).is_none()) {
             found.push(format!("payment.return_url = {url:?}: write the address that buyers return to, or leave it out"));
         }
-        if self.bank_time_s.is_some_and(|seconds| !(1..=BANK_TIME_S_MAX).contains(&seconds)) {
-            found.push(format!("payment.bank_time_s: write 1 to {BANK_TIME_S_MAX} seconds"));
+        if self.authentication_timeout_s.is_some_and(|seconds| !(1..=AUTHENTICATION_TIMEOUT_S_MAX).contains(&seconds)) {
+            found.push(format!("payment.authentication_timeout_s: write 1 to {AUTHENTICATION_TIMEOUT_S_MAX} seconds"));
         }
         if self.requests_per_second == Some(0) {
             found.push("payment.requests_per_second = 0: write the provider's limit, or leave it out if there is none".into());
@@ -103,7 +103,7 @@ impl Payment {
 
     /// Time for buyers to confirm a payment at their bank, in milliseconds.
     pub fn bank_time_ms(&self) -> u64 {
-        self.bank_time_s.unwrap_or(BANK_TIME_S_MAX).saturating_mul(1000)
+        self.authentication_timeout_s.unwrap_or(AUTHENTICATION_TIMEOUT_S_MAX).saturating_mul(1000)
     }
 }
 
@@ -161,7 +161,7 @@ mod tests {
         assert!(Payment::default().errors().is_empty());
         let leaked = Payment { publishable_key: Some("sk_live_1".into()), ..stripe("https://api.stripe.com") }.errors();
         assert!(leaked.len() == 1 && !leaked[0].contains("sk_live"), "{leaked:?}");
-        let slow = |bank_time_s| Payment { bank_time_s, ..stripe("https://api.stripe.com") };
+        let slow = |authentication_timeout_s| Payment { authentication_timeout_s, ..stripe("https://api.stripe.com") };
         assert_eq!((slow(Some(0)).errors().len(), slow(Some(601)).errors().len()), (1, 1));
         assert_eq!((slow(None).bank_time_ms(), slow(Some(7)).bank_time_ms()), (600_000, 7_000));
         let limited = |requests_per_second| Payment { requests_per_second, ..stripe("https://api.stripe.com") };

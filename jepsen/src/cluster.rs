@@ -26,7 +26,7 @@ pub use members::is_test_build;
 /// The timeout until a node is ready.
 const READY_TIMEOUT: Duration = Duration::from_secs(120);
 /// How long buyers may take at their bank, in seconds.
-pub const BANK_TIME_S: u64 = 10;
+pub const AUTHENTICATION_TIMEOUT_S: u64 = 10;
 /// The name of every test cluster.
 const NAME: &str = "jepsen";
 
@@ -175,7 +175,8 @@ impl Cluster {
         let _ = write!(
             text,
             "[payment]\nprovider = \"stripe\"\nbase_url = \"http://{}\"\nkey_file = {:?}\nwebhook_secret_files = [{:?}]\n\
-             publishable_key = \"pk_test_sandbox\"\nreturn_url = \"http://127.0.0.1/\"\nbank_time_s = {BANK_TIME_S}\n",
+             publishable_key = \"pk_test_sandbox\"\nreturn_url = \"http://127.0.0.1/\"\n\
+             authentication_timeout_s = {AUTHENTICATION_TIMEOUT_S}\n",
             self.provider_at,
             file("provider-key"),
             file("provider-secret")
@@ -385,7 +386,7 @@ impl Cluster {
         fs::create_dir_all(&folder)?;
         let log = File::options().create(true).append(true).open(folder.join("log"))?;
         let mut command = Command::new(&self.options.binary);
-        command.args(["sandbox-provider", "--listen", &self.provider_at.to_string(), "--data"]).arg(folder.join("data"));
+        command.args(["sandbox-provider", "--listen", &self.provider_at.to_string(), "--data-dir"]).arg(folder.join("data"));
         command.arg("--key-file").arg(files.join("provider-key")).arg("--webhook-secret-file").arg(files.join("provider-secret"));
         for node in 1..=self.size() {
             command.arg("--webhook").arg(format!("{}/payment/webhook", self.url(node)));

@@ -58,7 +58,7 @@ pub enum AuditAction {
     KeyRotated,
     /// Staff changed the state of a sale.
     #[n(10)]
-    SaleMoved,
+    SaleStateChanged,
     /// Staff took seats off sale or put them back.
     #[n(11)]
     SeatsBlocked,
@@ -91,7 +91,7 @@ pub enum AuditAction {
     MemberChanged,
     /// Staff requested a backup.
     #[n(21)]
-    BackupAsked,
+    BackupRequested,
     /// A gate was registered or closed, or its list of staff changed.
     #[n(22)]
     GateChanged,

@@ -100,7 +100,7 @@ pub enum Rejection {
     EmailTaken,
     /// The sale is not open.
     #[n(7)]
-    SaleNotOn {
+    SaleNotOpen {
         #[n(0)]
         state: SaleState,
         /// When it opens, if known.
@@ -109,7 +109,7 @@ pub enum Rejection {
     },
     /// The state of the sale does not allow this transition.
     #[n(8)]
-    SaleMove {
+    InvalidSaleTransition {
         #[n(0)]
         state: SaleState,
     },
@@ -159,7 +159,7 @@ pub enum Rejection {
     },
     /// Best available found no matching seats.
     #[n(13)]
-    NothingFits,
+    NoMatchingSeats,
     /// The choice would leave single free seats between taken ones.
     #[n(14)]
     Orphans {

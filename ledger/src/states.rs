@@ -96,7 +96,7 @@ pub enum OrderState {
     Confirmed,
     /// Some tickets were refunded.
     #[n(2)]
-    PartRefunded,
+    PartiallyRefunded,
     /// All tickets were refunded.
     #[n(3)]
     Refunded,

@@ -30,7 +30,7 @@ pub fn config(config: &Config, secret: [u8; 32], tls: Option<Arc<Clients>>) -> A
     let rate = |per_minute: u32| Rate { per_minute: per_minute.max(1), burst: (per_minute / 15).max(20) };
     api.limits.address = rate(config.limits.address_per_minute);
     api.limits.user = rate(config.limits.user_per_minute);
-    api.limits.login_address = rate(config.limits.log_ins_per_minute);
+    api.limits.login_address = rate(config.limits.logins_per_minute);
     api.requests_max = config.limits.requests_max;
     api.hold_ttl_min_s = config.limits.hold_ttl_min_s;
     api.idle_timeout = Duration::from_secs(config.limits.idle_timeout_s);

@@ -201,7 +201,7 @@ async fn coordinators_see_their_own_events_only() {
     .await;
     assert!(seen.iter().all(|line| line["event"] == mine.as_str() && line["data"].get("user").is_none()), "{seen:?}");
     let kinds: BTreeSet<&str> = seen.iter().filter_map(|line| line["type"].as_str()).collect();
-    for kind in ["sale.moved", "seat.held", "seat.sold", "hold.active", "hold.converted", "order.confirmed"] {
+    for kind in ["sale.state_changed", "seat.held", "seat.sold", "hold.active", "hold.converted", "order.confirmed"] {
         assert!(kinds.contains(kind), "{kind} is missing: {kinds:?}");
     }
     let operator = cluster().client(3, Role::Operator);

@@ -172,7 +172,7 @@ async fn refused_e_mails_are_sent_again() {
     .await;
     let age = metrics.lines().find_map(|line| line.strip_prefix("boxoffice_email_unsent_age_seconds{queue=\"transactional\"} "));
     assert!(age.and_then(|age| age.parse::<f64>().ok()) > Some(0.0), "{metrics}");
-    says(&metrics, &["boxoffice_email_tries_total{result=\"sent\"} 1"]);
+    says(&metrics, &["boxoffice_email_attempts_total{result=\"sent\"} 1"]);
 }
 
 /// The mail server is down while a ticket is offered and an account changes, and then the node crashes.

@@ -132,7 +132,7 @@ impl Cluster {
                 // Several nodes share this machine.
                 threads: Threads { http: 1, consensus: 1 },
                 payment: match options.takes_payments {
-                    true => Payment { bank_time_s: options.bank_time_s, ..provider.payment() },
+                    true => Payment { authentication_timeout_s: options.authentication_timeout_s, ..provider.payment() },
                     false => Payment::default(),
                 },
                 mail: emails::settings(&folder, options.smtp.clone()),

@@ -88,7 +88,7 @@ impl Provider {
     pub fn spawn(&self) -> anyhow::Result<()> {
         let log = File::options().create(true).append(true).open(self.folder.join("log"))?;
         let mut command = Command::new(binary::boxoffice());
-        command.arg("sandbox-provider").arg("--listen").arg(&self.address).arg("--data").arg(self.folder.join("data"));
+        command.arg("sandbox-provider").arg("--listen").arg(&self.address).arg("--data-dir").arg(self.folder.join("data"));
         command.arg("--key-file").arg(self.folder.join("key"));
         command.arg("--webhook-secret-file").arg(self.folder.join("webhook-secret"));
         for url in &self.webhooks {

@@ -15,14 +15,14 @@ use crate::wire::{Rfc3339, Text, object};
 #[schemars(rename = "Backup", transform = object("backup"))]
 pub struct BackupView {
     pub id: Text<BackupId>,
-    #[schemars(extend("enum" = ["asked", "running", "done", "failed"]))]
+    #[schemars(extend("enum" = ["requested", "running", "done", "failed"]))]
     pub state: &'static str,
     /// While the backup is in progress, on the node that makes it: the number of groups whose state is stored.
     pub groups_done: Option<u32>,
     pub groups: Option<u32>,
     /// Size of the stored backup. While the backup is in progress: bytes of state read so far.
     pub bytes: Option<u64>,
-    pub began_at: Option<Rfc3339>,
+    pub started_at: Option<Rfc3339>,
     pub ended_at: Option<Rfc3339>,
     /// The node that made the backup.
     pub node: Option<u64>,
@@ -34,15 +34,15 @@ pub struct BackupView {
 
 impl BackupView {
     /// A backup that is requested, but not complete yet.
-    pub fn asked(backup: BackupId) -> Self {
-        let (began_at, ended_at, until) = (None, None, None);
+    pub fn requested(backup: BackupId) -> Self {
+        let (started_at, ended_at, until) = (None, None, None);
         let (groups_done, groups, bytes, node, failure) = (None, None, None, None, None);
-        Self { id: Text(backup), state: "asked", groups_done, groups, bytes, began_at, ended_at, node, until, failure }
+        Self { id: Text(backup), state: "requested", groups_done, groups, bytes, started_at, ended_at, node, until, failure }
     }
 
     /// A backup in progress on this node.
     pub fn running(backup: BackupId, groups_done: u32, groups: u32, bytes: u64) -> Self {
-        Self { state: "running", groups_done: Some(groups_done), groups: Some(groups), bytes: Some(bytes), ..Self::asked(backup) }
+        Self { state: "running", groups_done: Some(groups_done), groups: Some(groups), bytes: Some(bytes), ..Self::requested(backup) }
     }
 
     /// A backup that has finished, successfully or not.
@@ -50,13 +50,13 @@ impl BackupView {
         let is_good = note.failure.is_empty();
         Self {
             state: if is_good { "done" } else { "failed" },
-            began_at: Some(Rfc3339(note.began_at)),
+            started_at: Some(Rfc3339(note.started_at)),
             ended_at: Some(Rfc3339(note.ended_at)),
             node: Some(note.node),
             bytes: is_good.then_some(note.bytes),
             until: is_good.then_some(Rfc3339(note.until)),
             failure: (!is_good).then_some(note.failure),
-            ..Self::asked(note.backup)
+            ..Self::requested(note.backup)
         }
     }
 }
@@ -70,13 +70,13 @@ pub struct BackupStatus {
     pub enabled: bool,
     pub target: String,
     /// Whether the target is on the node's data disk or system disk, and would be lost with the node.
-    pub on_own_disk: bool,
+    pub on_local_disk: bool,
     pub encrypted: bool,
-    pub every_hours: u32,
-    pub ship_seconds: u32,
+    pub interval_hours: u32,
+    pub ship_interval_s: u32,
     pub keep: u32,
     /// A requested backup that is not complete yet.
-    pub asked: Option<Text<BackupId>>,
+    pub requested: Option<Text<BackupId>>,
     /// The backup in progress on this node.
     pub running: Option<BackupView>,
     /// The last successful backup.
@@ -103,16 +103,16 @@ pub struct RecoveryView {
     #[schemars(extend("enum" = ["reconciling", "open"]))]
     pub state: &'static str,
     /// Number of payments that were checked with the provider.
-    pub asked: u64,
+    pub payments_checked: u64,
     /// Number of payments that were refunded, because the restored state does not contain their orders.
-    pub returned: u64,
+    pub payments_refunded: u64,
 }
 
 impl RecoveryView {
     pub fn new(recovery: Recovery) -> Self {
         let Recovery { backup, incarnation, cut_at, is_open, asked, returned } = recovery;
         let state = if is_open { "open" } else { "reconciling" };
-        Self { backup: Text(backup), incarnation, cut_at: Rfc3339(cut_at), state, asked, returned }
+        Self { backup: Text(backup), incarnation, cut_at: Rfc3339(cut_at), state, payments_checked: asked, payments_refunded: returned }
     }
 }
 

@@ -164,7 +164,7 @@ pub enum Failure {
     /// The session or the token has ended. The user must log in again.
     LoggedOut,
     /// A mailed link has expired, was already used, or is not valid.
-    LinkOver,
+    LinkExpired,
     /// The ticket does not admit. This was decided without a log entry.
     NotAdmitted(ScanReason),
     /// Invalid fields of the request.

@@ -19,11 +19,11 @@ pub struct ChangeOut {
     created_at: Rfc3339,
     event: Option<Text<EventId>>,
     revision: Text<Revision>,
-    data: Data,
+    data: ChangeData,
 }
 
 #[derive(Default, Serialize, JsonSchema)]
-struct Data {
+struct ChangeData {
     #[serde(skip_serializing_if = "Option::is_none")]
     seats: Option<Vec<u32>>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -52,7 +52,7 @@ struct Places {
     sold: u32,
 }
 
-impl Data {
+impl ChangeData {
     fn new(view: &ChangeView) -> Self {
         let of = |user: &UserId| view.with_user.then_some(Text(*user));
         match &view.change {
@@ -91,7 +91,7 @@ impl ChangeOut {
             created_at: Rfc3339(view.at),
             event: event(&view.change).map(Text),
             revision: Text(Revision { incarnation: 0, group: view.id.group, index: view.id.index }),
-            data: Data::new(view),
+            data: ChangeData::new(view),
         })
     }
 }

@@ -63,7 +63,7 @@ impl Client {
     /// Holds the best free seats.
     ///
     /// # Errors
-    /// `nothing_fits` among others; see [`ClientError`].
+    /// `no_matching_seats` among others; see [`ClientError`].
     pub async fn hold_best(&self, event: &str, quantity: u32, key: &str) -> Result<Hold, ClientError> {
         typed(self.post(&format!("/event/{event}/hold"), &json!({"best": {"quantity": quantity}}), key).await?)
     }

@@ -69,7 +69,7 @@ struct ChangeInputs {
     sold_before: u32,
     since: String,
     held: u32,
-    smooth_before: u64,
+    smoothed_held_before: u64,
 }
 
 impl Client {
@@ -215,7 +215,7 @@ fn read_change(change: Change) -> Result<(u16, PriceChange), ClientError> {
                 sold_before: inputs.sold_before,
                 since: at(&inputs.since)?,
                 held: inputs.held,
-                smooth_before: inputs.smooth_before,
+                smoothed_held_before: inputs.smoothed_held_before,
             })
         }
         "tier_exhausted" => PriceCause::TierExhausted { tier: tier?, taken: taken? },

@@ -56,7 +56,7 @@ pub fn from_failure(failure: Failure, offer: Option<&PriceList>) -> HttpProblem 
             problem
         }
         Failure::LoggedOut => HttpProblem::unauthenticated(),
-        Failure::LinkOver => HttpProblem::new(Code::LinkOver, "The link is invalid, has expired, or was already used."),
+        Failure::LinkExpired => HttpProblem::new(Code::LinkExpired, "The link is invalid, has expired, or was already used."),
         Failure::NotAdmitted(reason) => ticket_refused(reason, None),
         Failure::Invalid(problems) => HttpProblem::invalid(&problems),
         Failure::NoProvider => {
@@ -114,18 +114,19 @@ fn from_rejection(rejection: Rejection, offer: Option<&PriceList>) -> HttpProble
         }
         Rejection::Frozen { pointer, detail } => HttpProblem::new(Code::FieldFrozen, detail).with("pointer", pointer.into()),
         Rejection::EmailTaken => HttpProblem::new(Code::EmailTaken, "Log in instead."),
-        Rejection::SaleNotOn { state, opens_at } => {
+        Rejection::SaleNotOpen { state, opens_at } => {
             // The coordinator has opened the sale, but its opening time has not come yet.
             let stage = if state == SaleState::OnSale { SaleStage::Scheduled } else { state.into() };
-            let problem = HttpProblem::new(Code::SaleNotOn, format!("The sale is {}.", stage.into_str()));
+            let problem = HttpProblem::new(Code::SaleNotOpen, format!("The sale is {}.", stage.into_str()));
             let problem = problem.with("state", stage.into_str().into());
             match opens_at {
                 Some(at) => problem.with("opens_at", Rfc3339(at).to_string().into()),
                 None => problem,
             }
         }
-        Rejection::SaleMove { state } => {
-            HttpProblem::new(Code::SaleMoveRefused, format!("The sale is {}.", state.into_str())).with("state", state.into_str().into())
+        Rejection::InvalidSaleTransition { state } => {
+            HttpProblem::new(Code::InvalidSaleTransition, format!("The sale is {}.", state.into_str()))
+                .with("state", state.into_str().into())
         }
         Rejection::HoldEnded { state } => {
             let code = if state == HoldState::Expired { Code::HoldExpired } else { Code::HoldEnded };
@@ -151,7 +152,7 @@ fn from_choice(rejection: Rejection, offer: Option<&PriceList>) -> HttpProblem {
     match rejection {
         Rejection::SoldOut => HttpProblem::new(Code::SoldOut, "Nothing is left at the moment."),
         Rejection::SeatsUnavailable { conflicts, areas, alternatives } => seats_unavailable(&conflicts, &areas, &alternatives, offer),
-        Rejection::NothingFits => HttpProblem::new(Code::NothingFits, "No free seats fit the request."),
+        Rejection::NoMatchingSeats => HttpProblem::new(Code::NoMatchingSeats, "No free seats fit the request."),
         Rejection::Orphans { seats } => {
             let seats: Vec<Value> = seats.iter().map(|&seat| json::seat_value(seat, offer)).collect();
             let detail = detail_of(seats.iter().map(|seat| format!("Seat {} would be left alone.", label(seat, "seat"))));
@@ -160,7 +161,7 @@ fn from_choice(rejection: Rejection, offer: Option<&PriceList>) -> HttpProblem {
         Rejection::LimitReached { limit, have } => {
             HttpProblem::new(Code::LimitReached, format!("You have {have} of {limit} tickets. This request would exceed the limit."))
                 .with("limit", limit.into())
-                .with("have", have.into())
+                .with("current", have.into())
         }
         Rejection::AddressLimit { limit } => {
             let detail = format!(
@@ -216,8 +217,8 @@ pub fn queue_refused(reason: QueueReason) -> HttpProblem {
             );
         }
         QueueReason::Paused => (Code::NotYourTurn, "The queue is paused. Nobody loses their place."),
-        QueueReason::JoinAgain => {
-            (Code::JoinAgain, "Join the queue again. Your time to buy is over, the organiser voided your place, or a restore lost it.")
+        QueueReason::NotInQueue => {
+            (Code::NotInQueue, "Join the queue again. Your time to buy is over, the organiser voided your place, or a restore lost it.")
         }
         QueueReason::NotYourTurn => (Code::NotYourTurn, "Other people are before you."),
     };
@@ -252,7 +253,7 @@ fn too_soon(retry_at: Option<boxoffice_ledger::time::Timestamp>) -> HttpProblem 
             problem.more.retry_at = Some(moment);
             problem
         }
-        None => HttpProblem::new(Code::TooOften, "This hold has reached its maximum duration."),
+        None => HttpProblem::new(Code::QuotaExceeded, "This hold has reached its maximum duration."),
     }
 }
 

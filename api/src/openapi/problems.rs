@@ -94,15 +94,15 @@ fn more(schemas: &mut Schemas, code: Code) -> Vec<(&'static str, bool, Value)> {
         ],
         Code::OrphanSeats => vec![("seats", true, list::<SeatSchema>(schemas))],
         Code::AddressLimit | Code::CardLimit => vec![("limit", true, count())],
-        Code::LimitReached => vec![("limit", true, count()), ("have", true, count())],
+        Code::LimitReached => vec![("limit", true, count()), ("current", true, count())],
         Code::PriceChanged => vec![("total", true, schemas::response::<MoneyOut>(schemas))],
-        Code::SaleNotOn => {
+        Code::SaleNotOpen => {
             let opens_at = schemas::response::<Rfc3339>(schemas);
             vec![("state", true, schemas::response::<Named<SaleStage>>(schemas)), ("opens_at", false, opens_at)]
         }
-        Code::NotYourTurn | Code::JoinAgain => vec![("reason", true, schemas::response::<Named<QueueReason>>(schemas))],
+        Code::NotYourTurn | Code::NotInQueue => vec![("reason", true, schemas::response::<Named<QueueReason>>(schemas))],
         Code::ErasureRefused => vec![("reason", true, schemas::response::<Named<Obstacle>>(schemas))],
-        Code::SaleMoveRefused => vec![("state", true, schemas::response::<Named<SaleState>>(schemas))],
+        Code::InvalidSaleTransition => vec![("state", true, schemas::response::<Named<SaleState>>(schemas))],
         Code::HoldExpired | Code::HoldEnded => vec![("state", true, schemas::response::<Named<HoldState>>(schemas))],
         Code::VersionMismatch => vec![("current", false, count())],
         Code::FieldFrozen => vec![("pointer", true, text())],

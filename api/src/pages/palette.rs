@@ -1,4 +1,4 @@
-//! The colours of events. Shapes and large titles have a contrast of at least 3:1 to the ground.
+//! The colours of events. Shapes and large titles have a contrast of at least 3:1 to the background.
 
 use std::fmt;
 
@@ -20,11 +20,11 @@ pub fn of(event: &Event) -> Palette {
 pub struct Colors {
     /// The background.
     #[schemars(with = "String")]
-    pub ground: Text<Color>,
-    /// For drawings on the ground.
+    pub background: Text<Color>,
+    /// For drawings on the background.
     #[schemars(with = "String")]
     pub shape: Text<Color>,
-    /// For text on the ground.
+    /// For text on the background.
     #[schemars(with = "String")]
     pub text: Text<Color>,
 }
@@ -41,8 +41,8 @@ impl Colors {
             Palette::Cobalt => [0x1E4DD8, 0xFFB39C, 0xF4F1EA],
             Palette::Rose => [0xEBB3CF, 0xC1121F, 0x2B0A18],
         };
-        let [ground, shape, text] = colors.map(|rgb| Text(Color(rgb)));
-        Self { ground, shape, text }
+        let [background, shape, text] = colors.map(|rgb| Text(Color(rgb)));
+        Self { background, shape, text }
     }
 }
 
@@ -84,8 +84,8 @@ mod tests {
     #[test]
     fn text_and_shapes_stand_out_in_every_palette() {
         for &palette in Palette::VARIANTS {
-            let Colors { ground, shape, text } = Colors::of(palette);
-            assert!(contrast(ground.0, text.0) >= 4.5 && contrast(ground.0, shape.0) >= 3.0, "{palette:?}");
+            let Colors { background, shape, text } = Colors::of(palette);
+            assert!(contrast(background.0, text.0) >= 4.5 && contrast(background.0, shape.0) >= 3.0, "{palette:?}");
         }
     }
 }

@@ -47,10 +47,10 @@ impl Poster {
 
     /// The poster as SVG, without scripts or references.
     pub fn svg(self) -> String {
-        let ((width, height), ground) = (PORTRAIT, Colors::of(self.palette).ground.0);
+        let ((width, height), background) = (PORTRAIT, Colors::of(self.palette).background.0);
         let mut svg = format!(
             "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" width=\"{width}\" height=\"{height}\">\
-             <rect width=\"{width}\" height=\"{height}\" fill=\"{ground}\"/>"
+             <rect width=\"{width}\" height=\"{height}\" fill=\"{background}\"/>"
         );
         for Disc { x, y, radius, color } in self.discs(PORTRAIT) {
             let _ = write!(svg, "<circle cx=\"{x:.0}\" cy=\"{y:.0}\" r=\"{radius}\" fill=\"{color}\"/>");
@@ -67,8 +67,8 @@ impl Poster {
 
     fn draw_png(self) -> Bytes {
         let (width, height) = (usize::from(PREVIEW.0), usize::from(PREVIEW.1));
-        let ground = Colors::of(self.palette).ground.0.channels();
-        let mut pixels = ground.repeat(width * height);
+        let background = Colors::of(self.palette).background.0.channels();
+        let mut pixels = background.repeat(width * height);
         for Disc { x, y, radius, color } in self.discs(PREVIEW) {
             let span = |centre: f32, end: usize| (centre - radius - 1.0) as usize..((centre + radius + 2.0) as usize).min(end);
             for (column, row) in span(y, height).flat_map(|row| span(x, width).map(move |column| (column, row))) {
@@ -109,10 +109,10 @@ mod tests {
 
     #[test]
     fn the_preview_shows_the_stage_and_seats_on_the_ground() {
-        let Colors { ground, shape, text } = Colors::of(Palette::Petrol);
+        let Colors { background, shape, text } = Colors::of(Palette::Petrol);
         let picture = image::load_from_memory(&Poster { palette: Palette::Petrol, stage: 0 }.png()).unwrap().into_rgb8();
         assert_eq!(picture.dimensions(), (1200, 630));
         let seen = [(1199, 0), (240, 600), (456, 629)].map(|(x, y)| picture.get_pixel(x, y).0);
-        assert_eq!(seen, [ground, text, shape].map(|color| color.0.channels()));
+        assert_eq!(seen, [background, text, shape].map(|color| color.0.channels()));
     }
 }

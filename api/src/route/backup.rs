@@ -13,7 +13,7 @@ use crate::state::App;
 pub fn routes(routes: &mut Routes) {
     routes
         .post("/backup", OPERATOR, OPERATE, create)
-        .summary("askBackup", "Request a full backup")
+        .summary("requestBackup", "Request a full backup")
         .description(
             "The node that leads the catalog makes the backup. If a requested backup is not complete yet, the response is that one.",
         )
@@ -39,7 +39,7 @@ pub fn routes(routes: &mut Routes) {
 
 async fn create(State(app): State<App>, write: WriteContext) -> JsonResult<BackupView> {
     let done = app.backend.request_backup(write).await?;
-    let response = JsonResponse::written(&done, BackupView::asked(done.value));
+    let response = JsonResponse::written(&done, BackupView::requested(done.value));
     Ok(response.status(StatusCode::ACCEPTED).location(format!("/backup/{}", done.value)))
 }
 

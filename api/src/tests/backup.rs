@@ -14,7 +14,7 @@ async fn operators_request_backups_and_see_their_status() {
     let operator = format!("authorization: Bearer {}", app.token(Role::Operator, 1));
     let asked = app.send("POST", "/backup", &[&operator, "idempotency-key: k"], "").await;
     assert_eq!((asked.status.as_u16(), asked.header("location")), (202, format!("/backup/{}", backup_id()).as_str()));
-    assert_eq!((&asked.json["object"], &asked.json["state"]), (&"backup".into(), &"asked".into()));
+    assert_eq!((&asked.json["object"], &asked.json["state"]), (&"backup".into(), &"requested".into()));
 
     let status = app.send("GET", "/backup", &[&operator], "").await.json;
     assert_eq!((&status["last"]["state"], &status["last"]["until"]), (&"done".into(), &"1970-01-01T00:00:02Z".into()));

@@ -27,7 +27,7 @@ async fn a_page_has_ids_to_resume_from() {
     assert_eq!((reply.status.as_u16(), reply.header("content-type")), (200, "application/x-ndjson"), "{}", reply.text);
     let all = lines(&reply.text);
     let kinds: Vec<&str> = all.iter().map(|line| line["type"].as_str().unwrap()).collect();
-    assert_eq!(kinds, ["event.published", "seat.sold", "order.confirmed", "ticket.issued", "sale.moved"]);
+    assert_eq!(kinds, ["event.published", "seat.sold", "order.confirmed", "ticket.issued", "sale.state_changed"]);
     assert_eq!((&all[3]["id"], &all[3]["revision"]), (&json!("chg_3_7_3"), &json!("3:7")));
     assert!(all[2]["data"].get("user").is_none(), "coordinators are not told whose things are");
     assert!(lines(&changes(&app, Role::Operator, "").await.text)[2]["data"]["user"].is_string());

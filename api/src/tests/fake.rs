@@ -154,7 +154,7 @@ fn sale() -> SaleView {
         capacity: 120,
         from_price: Some(9_900),
         prices: Vec::new(),
-        has_moving_prices: false,
+        has_dynamic_pricing: false,
     }
 }
 
@@ -254,7 +254,7 @@ impl Fake {
 
     /// The view of an event that was saved, or of the usual one.
     fn view(&self, saved: Option<Event>) -> EventView {
-        let terms = SaleTerms { per_user_limit: 6, lapses_max: 0, ..SaleTerms::new(euro(), vec![12_500, 9_900]) };
+        let terms = SaleTerms { per_user_limit: 6, abandoned_holds_max: 0, ..SaleTerms::new(euro(), vec![12_500, 9_900]) };
         let event = saved.unwrap_or_else(|| Event {
             name: "Midnight Radio, Arena North".into(),
             description: "One night.".into(),
@@ -321,11 +321,11 @@ impl Fake {
 
 /// A captured payment attempt.
 fn captured() -> AttemptView {
-    let (begun_at, decided_at) = (Rfc3339(Timestamp(1_000_000)), Some(Rfc3339(Timestamp(1_750_000))));
+    let (started_at, decided_at) = (Rfc3339(Timestamp(1_000_000)), Some(Rfc3339(Timestamp(1_750_000))));
     AttemptView {
         id: Text(AttemptId(7)),
         state: Named(AttemptState::Captured),
-        begun_at,
+        started_at,
         decided_at,
         pinned_ms: Some(750),
         decline_code: None,

@@ -27,27 +27,27 @@ fn row(rejection: Rejection) -> (Rejection, u16, &'static str) {
         Rejection::VersionMismatch { .. } => (412, "version_mismatch"),
         Rejection::Frozen { .. } => (409, "field_frozen"),
         Rejection::EmailTaken => (409, "email_taken"),
-        Rejection::SaleNotOn { .. } => (409, "sale_not_on"),
+        Rejection::SaleNotOpen { .. } => (409, "sale_not_open"),
         Rejection::SoldOut => (409, "sold_out"),
         Rejection::SaleRoundChanged { .. } => (409, "sale_round_changed"),
-        Rejection::SaleMove { .. } => (409, "sale_move_refused"),
+        Rejection::InvalidSaleTransition { .. } => (409, "invalid_sale_transition"),
         Rejection::HoldEnded { state: HoldState::Expired } => (410, "hold_expired"),
         Rejection::HoldEnded { .. } => (410, "hold_ended"),
         Rejection::AttemptLive => (409, "payment_in_progress"),
         Rejection::SeatsUnavailable { .. } => (409, "seat_unavailable"),
-        Rejection::NothingFits => (409, "nothing_fits"),
+        Rejection::NoMatchingSeats => (409, "no_matching_seats"),
         Rejection::Orphans { .. } => (409, "orphan_seats"),
         Rejection::AddressLimit { .. } => (409, "address_limit"),
         Rejection::CardLimit { .. } => (409, "card_limit"),
         Rejection::LimitReached { .. } => (409, "limit_reached"),
         Rejection::PriceChanged { .. } => (409, "price_changed"),
         Rejection::TooSoon { retry_at: Some(_) } => (429, "too_soon"),
-        Rejection::TooSoon { retry_at: None } => (409, "too_often"),
+        Rejection::TooSoon { retry_at: None } => (409, "quota_exceeded"),
         Rejection::AmountMismatch { .. } => (409, "amount_mismatch"),
         Rejection::TicketRefused { .. } => (409, "ticket_refused"),
         Rejection::PromoRefused { .. } => (422, "promo_refused"),
         Rejection::QueueRefused { reason: QueueReason::AdmissionRequired } => (403, "admission_required"),
-        Rejection::QueueRefused { reason: QueueReason::JoinAgain } => (409, "join_again"),
+        Rejection::QueueRefused { reason: QueueReason::NotInQueue } => (409, "not_in_queue"),
         Rejection::QueueRefused { .. } => (409, "not_your_turn"),
         Rejection::ErasureRefused { .. } => (409, "erasure_refused"),
         Rejection::WrongState { .. } => (409, "wrong_state"),
@@ -67,15 +67,15 @@ fn rejections() -> Vec<Rejection> {
         Rejection::VersionMismatch { current: 9 },
         Rejection::Frozen { pointer: "/venue".into(), detail: "x".into() },
         Rejection::EmailTaken,
-        Rejection::SaleNotOn { state: SaleState::Published, opens_at },
+        Rejection::SaleNotOpen { state: SaleState::Published, opens_at },
         Rejection::SoldOut,
         Rejection::SaleRoundChanged { current: 3 },
-        Rejection::SaleMove { state: SaleState::Cancelled },
+        Rejection::InvalidSaleTransition { state: SaleState::Cancelled },
         Rejection::HoldEnded { state: HoldState::Expired },
         Rejection::HoldEnded { state: HoldState::Converted },
         Rejection::AttemptLive,
         Rejection::SeatsUnavailable { conflicts: vec![(SeatIndex(1), SeatState::Sold)], areas: vec![], alternatives: vec![] },
-        Rejection::NothingFits,
+        Rejection::NoMatchingSeats,
         Rejection::Orphans { seats: vec![SeatIndex(2)] },
         Rejection::LimitReached { limit: 6, have: 5 },
         Rejection::AddressLimit { limit: 24 },
@@ -89,7 +89,7 @@ fn rejections() -> Vec<Rejection> {
         Rejection::PromoRefused { reason: PromoReason::NotForTheseSeats },
         Rejection::QueueRefused { reason: QueueReason::AdmissionRequired },
         Rejection::QueueRefused { reason: QueueReason::NotYourTurn },
-        Rejection::QueueRefused { reason: QueueReason::JoinAgain },
+        Rejection::QueueRefused { reason: QueueReason::NotInQueue },
         Rejection::ErasureRefused { reason: Obstacle::Tickets },
         Rejection::WrongState { detail: "x".into() },
     ]
@@ -190,10 +190,10 @@ async fn areas_orphans_prices_and_limits_are_explained() {
     let dear = Rejection::PriceChanged { total: 700, currency: Currency::parse("EUR").unwrap() };
     assert_eq!(hold_with(Failure::Rejected(dear, AT)).await.json["total"], json!({"amount": 700, "currency": "EUR", "decimals": 2}));
     let opens_at = Some(Timestamp(1_790_000_000_000_000));
-    let early = hold_with(Failure::Rejected(Rejection::SaleNotOn { state: SaleState::Published, opens_at }, AT)).await;
+    let early = hold_with(Failure::Rejected(Rejection::SaleNotOpen { state: SaleState::Published, opens_at }, AT)).await;
     assert_eq!((&early.json["state"], &early.json["opens_at"]), (&json!("published"), &json!("2026-09-21T14:13:20Z")));
     let full = hold_with(Failure::Rejected(Rejection::LimitReached { limit: 6, have: 5 }, AT)).await;
-    assert_eq!((&full.json["limit"], &full.json["have"]), (&json!(6), &json!(5)));
+    assert_eq!((&full.json["limit"], &full.json["current"]), (&json!(6), &json!(5)));
 }
 
 #[tokio::test]

@@ -316,7 +316,7 @@ async fn operators_look_at_the_node() {
     assert_eq!(app.get("/metrics").await.code(), "unauthenticated");
     assert_eq!(app.as_role(Role::Coordinator, "GET", "/metrics", "").await.code(), "forbidden");
     let metrics = app.as_role(Role::Operator, "GET", "/metrics", "").await;
-    assert!(metrics.text.contains("boxoffice_http_problems_total{code=\"forbidden\"} 1"), "{}", metrics.text);
+    assert!(metrics.text.contains("boxoffice_http_errors_total{code=\"forbidden\"} 1"), "{}", metrics.text);
     assert_eq!(app.get("/healthz").await.json["status"], "up");
     assert_eq!(app.get("/readyz").await.json["ready"], true);
     app.fake.fail(Some(crate::backend::Failure::Overloaded(1)));

@@ -248,7 +248,7 @@ impl Buyer {
                     sleep(TRY_AGAIN_AFTER).await
                 }
                 HoldResult::Less | HoldResult::Nothing | HoldResult::TooLate => {
-                    add(&crowd.tally.in_vain);
+                    add(&crowd.tally.found_no_seats);
                     return None;
                 }
                 HoldResult::OverLimit => {
@@ -331,7 +331,7 @@ fn found(reply: Reply<'_>) -> HoldResult {
     match (reply.status, text_field(reply.body, "code").unwrap_or_default()) {
         (201, _) => serde_json::from_slice(reply.body).map_or_else(|error| HoldResult::Wrong(format!("hold: {error}")), HoldResult::Seats),
         (409, "sale_round_changed") => HoldResult::Round(text_field(reply.body, "sale_round").map(str::to_owned)),
-        (409, "nothing_fits") => HoldResult::Less,
+        (409, "no_matching_seats") => HoldResult::Less,
         (409, "limit_reached") => HoldResult::OverLimit,
         (409, "sold_out") => HoldResult::Nothing,
         (403, "admission_required") => HoldResult::TooLate,

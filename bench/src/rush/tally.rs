@@ -70,7 +70,7 @@ pub struct Tally {
     /// Holds that were released instead of paid.
     pub abandoned: Cell<u32>,
     /// People who entered and found nothing.
-    pub in_vain: Cell<u32>,
+    pub found_no_seats: Cell<u32>,
     /// Payments that failed because of the provider, and were made again.
     pub paid_again: Cell<u32>,
     /// Requests that were sent again.
@@ -82,8 +82,19 @@ pub struct Tally {
 impl Default for Tally {
     fn default() -> Self {
         let times = || RefCell::new(from_fn(|_| Histogram::new_with_max(120_000_000, 3).expect("the bounds are legal")));
-        let (inside, sold, abandoned, in_vain, paid_again, retries, touts) = Default::default();
-        Self { whole: times(), recent: times(), inside, sold, abandoned, in_vain, paid_again, retries, touts, wrong: RefCell::default() }
+        let (inside, sold, abandoned, found_no_seats, paid_again, retries, touts) = Default::default();
+        Self {
+            whole: times(),
+            recent: times(),
+            inside,
+            sold,
+            abandoned,
+            found_no_seats,
+            paid_again,
+            retries,
+            touts,
+            wrong: RefCell::default(),
+        }
     }
 }
 

@@ -100,7 +100,7 @@ async fn move_session(buyer: &mut Buyer) -> bool {
     let read = |reply: Reply<'_>| match (reply.status, text_field(reply.body, "code")) {
         (200, _) => Ok(text_field(reply.body, "pass").map(str::to_owned)),
         // The first account holds seats, or the session has ended, or this node does not know of it yet.
-        (409, Some("wrong_state" | "join_again" | "not_your_turn")) => Ok(None),
+        (409, Some("wrong_state" | "not_in_queue" | "not_your_turn")) => Ok(None),
         _ => Err(summarize("move", &reply)),
     };
     match buyer.send_as_person(Kind::Enter, "/enter", read).await {
@@ -130,7 +130,7 @@ async fn enter_again(buyer: &mut Buyer) -> bool {
     let read = |reply: Reply<'_>| match (reply.status, text_field(reply.body, "code")) {
         (200, _) => Ok(text_field(reply.body, "pass").map(str::to_owned)),
         // This node does not know yet of the purchase, the join or the threshold.
-        (409, Some("wrong_state" | "join_again" | "not_your_turn")) => Ok(None),
+        (409, Some("wrong_state" | "not_in_queue" | "not_your_turn")) => Ok(None),
         _ => Err(summarize("enter again", &reply)),
     };
     let pass = repeat(buyer, Kind::Enter, "/enter", read).await;

@@ -61,7 +61,7 @@ impl Metrics {
             waiting_records: by_group("outbox_waiting_records").values().sum(),
             tickets: one("tickets_sold_total")?,
             log_bytes: one("log_written_bytes_total")?,
-            cpu_seconds: one("process_cpu_seconds")?,
+            cpu_seconds: one("process_cpu_seconds_total")?,
             memory_bytes: one("process_resident_memory_bytes")?,
         })
     }

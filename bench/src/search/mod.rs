@@ -71,7 +71,7 @@ pub struct SearchArgs {
     output: super::Output,
     /// The directory for the indexes, which are removed afterwards. Default: the system's directory for temporary files.
     #[arg(long)]
-    folder: Option<PathBuf>,
+    dir: Option<PathBuf>,
 }
 
 /// Latencies in microseconds.
@@ -83,7 +83,7 @@ type Times = Histogram<u64>;
 /// When an index cannot be written, or the cluster cannot be reached.
 pub fn run(args: &SearchArgs) -> anyhow::Result<()> {
     let name = format!("boxoffice-bench-search-{:x}", new_id::entropy());
-    let folder = args.folder.clone().unwrap_or_else(std::env::temp_dir).join(name);
+    let folder = args.dir.clone().unwrap_or_else(std::env::temp_dir).join(name);
     std::fs::create_dir_all(&folder).with_context(|| format!("cannot create {}", folder.display()))?;
     let measured = measure(args, &folder);
     std::fs::remove_dir_all(&folder).with_context(|| format!("cannot remove {}", folder.display()))?;
@@ -324,7 +324,7 @@ mod tests {
             endpoint: Vec::new(),
             publish: 0,
             output: crate::Output::Table,
-            folder: None,
+            dir: None,
         };
         let figures = measure(&args, dir.path()).unwrap();
         let figure = |name: &str| figures.iter().find(|(known, _)| *known == name).unwrap().1;

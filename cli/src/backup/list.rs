@@ -77,8 +77,9 @@ fn value(cluster_id: ClusterId, listed: &Listed) -> Value {
     match &listed.stored {
         Ok(Stored { manifest, head, .. }) => json!({
             "object": "backup", "id": id, "cluster": manifest.cluster, "cluster_id": cluster_id, "incarnation": manifest.incarnation,
-            "began_at": format_time(manifest.began_us), "until": format_time(head.until_us), "rounds": head.round + 1, "bytes": head.bytes,
-            "groups": {"events": manifest.event_groups, "users": manifest.user_groups}, "program": manifest.program, "failure": null,
+            "started_at": format_time(manifest.began_us), "until": format_time(head.until_us), "rounds": head.round + 1,
+            "bytes": head.bytes, "groups": {"events": manifest.event_groups, "users": manifest.user_groups}, "version": manifest.program,
+            "failure": null,
         }),
         Err(error) => json!({"object": "backup", "id": id, "cluster_id": cluster_id, "failure": format!("{error:#}")}),
     }

@@ -37,11 +37,11 @@ fn lines(status: &Value) -> Vec<String> {
     let is_on = if status["enabled"] == true { "on" } else { "off" };
     lines.push(format!(
         "schedule   {is_on}: full backup every {} h, {} kept, log every {} s",
-        status["every_hours"], status["keep"], status["ship_seconds"]
+        status["interval_hours"], status["keep"], status["ship_interval_s"]
     ));
     let lock = if status["encrypted"] == true { "encrypted" } else { "not encrypted" };
     lines.push(format!("target     {} ({lock})", text(&status["target"])));
-    if status["on_own_disk"] == true {
+    if status["on_local_disk"] == true {
         lines.push("warning    backups are on the node's own disk: mount another one at backup.dir, or set [backup.s3]".into());
     }
     for (name, key) in [("last good", "last"), ("failed", "failed"), ("running", "running")] {
@@ -52,7 +52,7 @@ fn lines(status: &Value) -> Vec<String> {
             lines.push(format!("{name:<10} {} {}", text(&backup["id"]), more.join(", ")));
         }
     }
-    for (name, key) in [("requested", "asked"), ("next", "next_at"), ("shipped", "shipped_until"), ("error", "failure")] {
+    for (name, key) in [("requested", "requested"), ("next", "next_at"), ("shipped", "shipped_until"), ("error", "failure")] {
         if !status[key].is_null() {
             lines.push(format!("{name:<10} {}", text(&status[key])));
         }
@@ -60,7 +60,7 @@ fn lines(status: &Value) -> Vec<String> {
     let recovery = &status["recovery"];
     if recovery.is_object() {
         let more = format!("from {} as of {}", text(&recovery["backup"]), text(&recovery["cut_at"]));
-        let payments = format!("{} payments checked, {} refunded", recovery["asked"], recovery["returned"]);
+        let payments = format!("{} payments checked, {} refunded", recovery["payments_checked"], recovery["payments_refunded"]);
         lines.push(format!("restored   {more}, {}: {payments}", text(&recovery["state"])));
     }
     lines
@@ -74,11 +74,12 @@ mod tests {
     #[test]
     fn a_status_is_printed_line_by_line() {
         let status = json!({
-            "enabled": true, "every_hours": 24, "keep": 7, "ship_seconds": 60, "target": "/var/backups", "encrypted": false,
-            "on_own_disk": true, "failed": null, "running": null, "asked": null, "failure": null, "next_at": "2026-11-27T10:00:00Z",
+            "enabled": true, "interval_hours": 24, "keep": 7, "ship_interval_s": 60, "target": "/var/backups", "encrypted": false,
+            "on_local_disk": true, "failed": null, "running": null, "requested": null, "failure": null, "next_at": "2026-11-27T10:00:00Z",
             "shipped_until": null,
             "last": {"id": "bck_1", "ended_at": "2026-11-26T10:00:00Z", "until": "2026-11-26T09:59:59Z", "bytes": 9, "failure": null},
-            "recovery": {"backup": "bck_0", "cut_at": "2026-11-25T10:00:00Z", "state": "open", "asked": 3, "returned": 1},
+            "recovery": {"backup": "bck_0", "cut_at": "2026-11-25T10:00:00Z", "state": "open",
+                         "payments_checked": 3, "payments_refunded": 1},
         });
         let expected = [
             "schedule   on: full backup every 24 h, 7 kept, log every 60 s",

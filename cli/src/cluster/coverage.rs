@@ -191,9 +191,9 @@ pub mod tests {
             since: Rfc3339::parse("2031-01-01T00:00:00Z").unwrap(),
             expires_at: None,
             reachable: true,
-            leads: 0,
-            votes: 0,
-            learns: 0,
+            leader_groups: 0,
+            voter_groups: 0,
+            learner_groups: 0,
             note: None,
         }
     }

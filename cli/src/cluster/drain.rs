@@ -23,8 +23,8 @@ pub struct DrainArgs {
     #[arg(long)]
     undo: bool,
     /// How long to wait for completion, in seconds.
-    #[arg(long, default_value_t = 600)]
-    wait_s: u64,
+    #[arg(long, value_name = "SECONDS", default_value_t = 600)]
+    wait: u64,
     #[command(flatten)]
     consent: Consent,
     #[command(flatten)]
@@ -46,7 +46,7 @@ pub async fn run(args: &DrainArgs) -> anyhow::Result<ExitCode> {
         if !args.undo {
             warn_about_holders(&client, &now).await?;
         }
-        let what = format!("{verb} n{node}, which leads {} groups and votes in {}", now.leads, now.votes);
+        let what = format!("{verb} n{node}, which leads {} groups and votes in {}", now.leader_groups, now.voter_groups);
         if !args.consent.confirm(&what)? {
             return Ok(ExitCode::SUCCESS);
         }
@@ -54,8 +54,8 @@ pub async fn run(args: &DrainArgs) -> anyhow::Result<ExitCode> {
         definite_result(&key, client.post(&format!("/cluster/member/{node}/{verb}"), &json!({}), &key).await)?;
     }
     if !args.undo {
-        let timeout = Duration::from_secs(args.wait_s);
-        wait_for_member(&client, node, timeout, |member| member.leads == 0 && member.votes == 0).await?;
+        let timeout = Duration::from_secs(args.wait);
+        wait_for_member(&client, node, timeout, |member| member.leader_groups == 0 && member.voter_groups == 0).await?;
     }
     match args.output {
         Output::Table => println!("n{node} is {wanted}"),

@@ -41,10 +41,10 @@ pub struct InitArgs {
     shared: bool,
     /// The directory of a node's files on its machine. Default: where they are written.
     #[arg(long, value_name = "DIR", value_parser = absolute)]
-    at: Option<PathBuf>,
+    config_dir: Option<PathBuf>,
     /// A node's data directory; with --shared, each node has its own folder in it. Default: `data` beside the configuration.
     #[arg(long, value_name = "DIR", value_parser = absolute)]
-    data: Option<PathBuf>,
+    data_dir: Option<PathBuf>,
     /// Do not use certificates between the nodes. Only for a network that is protected by other means.
     #[arg(long)]
     insecure_peers: bool,
@@ -133,11 +133,11 @@ fn folder(args: &InitArgs, node: &Node) -> PathBuf {
 
 /// The text of a node's configuration, validated.
 fn config(args: &InitArgs, nodes: &[Node], node: &Node) -> anyhow::Result<String> {
-    let at = match &args.at {
+    let at = match &args.config_dir {
         Some(at) => at.clone(),
         None => std::path::absolute(folder(args, node))?,
     };
-    let mut data = args.data.clone().unwrap_or_else(|| at.join("data"));
+    let mut data = args.data_dir.clone().unwrap_or_else(|| at.join("data"));
     let listen = |address: &str| listen(address).with_context(|| format!("{address:?}: expected HOST:PORT"));
     let file = |name: &str| quoted(at.join(name).display());
     let mut lines = vec!["# Variables such as BOXOFFICE_NODE override this file. `boxoffice config show` prints all settings.".to_owned()];
@@ -229,7 +229,7 @@ fn print(args: &InitArgs, nodes: &[Node], folders: &[PathBuf]) {
     }
     super::note_uneven_shards(GroupCounts::default(), args.shards);
     let variable = if args.shared { "BOXOFFICE_NODE=N " } else { "" };
-    match &args.at {
+    match &args.config_dir {
         Some(at) => eprintln!(
             "next: copy each node's files to {0} on its machine, as ops/install does, and run there:\n  \
              {variable}boxoffice serve --config {0}/node.toml",

@@ -64,8 +64,8 @@ pub async fn transfer(args: &TransferArgs) -> anyhow::Result<ExitCode> {
 pub async fn rebalance(args: &RebalanceArgs) -> anyhow::Result<ExitCode> {
     let client = args.connection.client()?;
     if args.dry_run {
-        for member in client.members().await?.iter().filter(|member| member.votes > 0) {
-            eprintln!("n{} leads {} of the {} groups in which it votes", member.node, member.leads, member.votes);
+        for member in client.members().await?.iter().filter(|member| member.voter_groups > 0) {
+            eprintln!("n{} leads {} of the {} groups in which it votes", member.node, member.leader_groups, member.voter_groups);
         }
         eprintln!("dry run: no leader was moved");
         return Ok(ExitCode::SUCCESS);

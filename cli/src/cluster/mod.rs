@@ -41,7 +41,8 @@ pub enum ClusterCommand {
     /// Write the configuration files, secret, CA and certificates of a new cluster. Never overwrites a file.
     #[command(after_help = "Examples (docs/production.md has a complete one):\n  \
                       boxoffice cluster init --dir arena --cluster arena --node box1 --node box2 --node box3 \\\n    \
-                      --at /etc/boxoffice --data /var/lib/boxoffice --public-url https://tickets.example.net --proxy 10.0.0.9\n  \
+                      --config-dir /etc/boxoffice --data-dir /var/lib/boxoffice --public-url https://tickets.example.net \
+                      --proxy 10.0.0.9\n  \
                       boxoffice cluster init --dir try --cluster try --node 127.0.0.1:7580,http://127.0.0.1:7480")]
     Init(Box<init::InitArgs>),
     /// Create the cluster from its running, empty nodes. Run it once. Refused, with exit code 4, if a node already belongs to a cluster.
@@ -173,7 +174,8 @@ async fn wait_for_member(
             return Ok(now);
         }
         let why = now.note.as_deref().map_or(String::new(), |note| format!("; {note}"));
-        let text = format!("n{node} leads {} groups, votes in {}, follows {}{why}", now.leads, now.votes, now.learns);
+        let text =
+            format!("n{node} leads {} groups, votes in {}, follows {}{why}", now.leader_groups, now.voter_groups, now.learner_groups);
         if told != text {
             eprintln!("{text}");
             told = text;

@@ -24,8 +24,8 @@ pub struct RemoveArgs {
     #[arg(value_parser = clap::value_parser!(u64).range(1..))]
     node: u64,
     /// How long to wait until it is removed from all groups, in seconds.
-    #[arg(long, default_value_t = 600)]
-    wait_s: u64,
+    #[arg(long, value_name = "SECONDS", default_value_t = 600)]
+    wait: u64,
     #[command(flatten)]
     consent: Consent,
     #[command(flatten)]
@@ -54,7 +54,7 @@ pub async fn run(args: &RemoveArgs) -> anyhow::Result<ExitCode> {
     }
     // The removed node no longer learns about changes of its groups, so the others are asked.
     let client = client_without(args, &client, &now).await?;
-    wait_for_member(&client, node, Duration::from_secs(args.wait_s), |member| member.gone).await?;
+    wait_for_member(&client, node, Duration::from_secs(args.wait), |member| member.gone).await?;
     match args.output {
         Output::Table => println!("n{node} is removed"),
         output => output.print_json(&json!({"object": "member", "node": node, "state": "removed"})),

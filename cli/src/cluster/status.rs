@@ -60,7 +60,7 @@ fn problems(lines: &[Value], statuses: &[NodeView]) -> Vec<String> {
     let stopped: Vec<u32> = groups.map(|group| group.0).filter(|group| !is_led(group)).collect();
     let problem = |line: &Value| {
         let node = &line["node"];
-        match (line["answers"] == true, stopped.is_empty()) {
+        match (line["reachable"] == true, stopped.is_empty()) {
             (true, _) => line["expelled"].as_str().map(|reason| format!("n{node}: {reason}")),
             (false, true) => Some(format!("n{node} does not respond: start it, or replace it with `boxoffice cluster remove {node}`")),
             // Without a quorum, no node can be removed.
@@ -87,12 +87,12 @@ fn backup_line(backup: &Value) -> String {
     };
     let age = until.parse::<jiff::Timestamp>().map(|at| jiff::Timestamp::now().duration_since(at).as_secs().max(0));
     let age = age.map_or_else(|_| "?".to_owned(), |seconds| format!("{} min", seconds / 60));
-    let place = if backup["on_own_disk"] == true { "; it is on a node's own disk and would be lost with it" } else { "" };
+    let place = if backup["on_local_disk"] == true { "; it is on a node's own disk and would be lost with it" } else { "" };
     format!("backup: the last successful one is {age} old ({until}){place}")
 }
 
 fn table(lines: &[Value]) -> String {
-    let head = ["node", "shard", "state", "answers", "leads", "votes", "follows", "lag", "disk", "version", "level", "http"];
+    let head = ["node", "shard", "state", "reachable", "leads", "votes", "follows", "lag", "disk", "version", "level", "http"];
     let hidden = (!coverage::has_shards(lines.iter().filter_map(|line| line["shard"].as_str()))).then_some("shard");
     table_without(hidden, &head, &lines.iter().map(row).collect::<Vec<_>>())
 }
@@ -120,13 +120,13 @@ fn lags(nodes: &[NodeView]) -> BTreeMap<u64, u64> {
 
 fn line(member: &MemberView, response: Option<&Value>, lags: &BTreeMap<u64, u64>) -> Value {
     let mut line =
-        json!({"node": member.node, "state": member.state, "http": member.http, "peer": member.peer, "answers": response.is_some()});
+        json!({"node": member.node, "state": member.state, "http": member.http, "peer": member.peer, "reachable": response.is_some()});
     line["shard"] = member.shard.clone().into();
     let Some(response) = response else { return line };
     let roles = |role: &str| response["groups"].as_array().map_or(0, |groups| groups.iter().filter(|group| group["role"] == role).count());
-    line["leads"] = roles("leader").into();
-    line["votes"] = (roles("leader") + roles("follower") + roles("candidate")).into();
-    line["follows"] = roles("learner").into();
+    line["leader_groups"] = roles("leader").into();
+    line["voter_groups"] = (roles("leader") + roles("follower") + roles("candidate")).into();
+    line["learner_groups"] = roles("learner").into();
     line["lag"] = lags.get(&member.node).copied().into();
     line["writable"] = response["writable"].clone();
     for field in ["version", "feature_level", "feature_level_supported"] {
@@ -151,8 +151,8 @@ fn row(line: &Value) -> Vec<String> {
         (Some(now), Some(supported)) => level(now, supported),
         _ => "-".to_owned(),
     };
-    let responses = if line["answers"] == true { "yes" } else { "no" };
-    let numbers = ["leads", "votes", "follows", "lag"].map(text);
+    let responses = if line["reachable"] == true { "yes" } else { "no" };
+    let numbers = ["leader_groups", "voter_groups", "learner_groups", "lag"].map(text);
     [text("node"), text("shard"), text("state"), responses.to_owned()]
         .into_iter()
         .chain(numbers)

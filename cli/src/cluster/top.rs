@@ -35,7 +35,7 @@ pub struct TopArgs {
     connection: Connection,
     /// Seconds between updates.
     #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u64).range(1..=60))]
-    every: u64,
+    interval: u64,
     /// Print one frame in this format and exit. Default without a terminal: json.
     #[arg(short, long, value_enum)]
     output: Option<Output>,
@@ -47,7 +47,7 @@ pub struct TopArgs {
 /// When no node responds, or the terminal cannot be used.
 pub fn run(args: &TopArgs) -> anyhow::Result<ExitCode> {
     crate::runtime(1)?.block_on(async {
-        let every = Duration::from_secs(args.every);
+        let every = Duration::from_secs(args.interval);
         let (clients, before, silent) = first_samples(&args.connection).await?;
         if args.output.is_none() && std::io::stdout().is_terminal() && std::io::stdin().is_terminal() {
             return draw(&clients, before, silent, every).await;

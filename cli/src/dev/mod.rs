@@ -27,11 +27,11 @@ use demo::{Crowd, DemoEvent};
 
 /// Arguments.
 #[derive(Args)]
-#[command(after_help = "Examples:\n  boxoffice dev\n  boxoffice dev --fresh --data demo-data | head -1    (one JSON line when ready)")]
+#[command(after_help = "Examples:\n  boxoffice dev\n  boxoffice dev --fresh --data-dir demo-data | head -1    (one JSON line when ready)")]
 pub struct DevArgs {
     /// The cluster's data directory. Kept between starts.
     #[arg(long, default_value = "boxoffice-data", value_name = "DIR")]
-    data: PathBuf,
+    data_dir: PathBuf,
     /// Delete the data of earlier runs first.
     #[arg(long)]
     fresh: bool,
@@ -62,15 +62,15 @@ pub struct DevArgs {
 /// When a node does not start.
 pub fn run(args: DevArgs) -> anyhow::Result<ExitCode> {
     let begun = Instant::now();
-    if args.fresh && args.data.exists() {
-        if !args.data.join("secret").exists() {
-            bail!("{} does not look like a data directory of `boxoffice dev`, so it is not deleted", args.data.display());
+    if args.fresh && args.data_dir.exists() {
+        if !args.data_dir.join("secret").exists() {
+            bail!("{} does not look like a data directory of `boxoffice dev`, so it is not deleted", args.data_dir.display());
         }
-        std::fs::remove_dir_all(&args.data).with_context(|| format!("cannot remove {}", args.data.display()))?;
+        std::fs::remove_dir_all(&args.data_dir).with_context(|| format!("cannot remove {}", args.data_dir.display()))?;
     }
     let options =
         Options { shards: args.shards, insecure_peers: args.insecure_peers, single_organiser: args.single_organiser, is_compared: false };
-    let mut cluster = LocalCluster::start(&args.data, args.port, options)?;
+    let mut cluster = LocalCluster::start(&args.data_dir, args.port, options)?;
     let runtime = super::runtime(1)?;
     let outcome = runtime.block_on(async {
         cluster.wait_until_ready().await?;

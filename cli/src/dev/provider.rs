@@ -48,7 +48,7 @@ impl Provider {
     pub fn start(&self, binary: &Path, log: std::fs::File, nodes: &[String]) -> anyhow::Result<Child> {
         let mut command = Command::new(binary);
         command.arg("sandbox-provider").arg("--until-stdin-closes").arg("--listen").arg(&self.address);
-        command.arg("--data").arg(&self.folder).arg("--key-file").arg(self.key_file());
+        command.arg("--data-dir").arg(&self.folder).arg("--key-file").arg(self.key_file());
         command.arg("--webhook-secret-file").arg(self.folder.join("webhook-secret"));
         for node in nodes {
             command.arg("--webhook").arg(format!("{node}/payment/webhook"));

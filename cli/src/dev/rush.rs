@@ -1,4 +1,4 @@
-//! `boxoffice rush`: a simulated on-sale, performed by `boxoffice_bench::rush`. With `--own`, this module starts the nodes for it, and
+//! `boxoffice rush`: a simulated on-sale, performed by `boxoffice_bench::rush`. With `--local`, this module starts the nodes for it, and
 //! kills and restarts them.
 
 use std::process::ExitCode;
@@ -19,8 +19,8 @@ const PORT: u16 = 7_600;
 /// # Errors
 /// When the cluster cannot be started or reached.
 pub fn run(args: &RushArgs) -> anyhow::Result<ExitCode> {
-    let Some(dir) = &args.own else {
-        let config = args.config.as_deref().context("name a node's configuration with --config, or use --own")?;
+    let Some(dir) = &args.local else {
+        let config = args.config.as_deref().context("name a node's configuration with --config, or use --local")?;
         return rush::run(args, config, None);
     };
     let is_empty = boxoffice_node::process::files::is_empty_dir(dir).with_context(|| format!("cannot read {}", dir.display()))?;

@@ -14,7 +14,7 @@ use boxoffice_sandbox::{self, Options, methods::METHODS};
 pub struct SandboxArgs {
     /// Its data directory, kept between starts.
     #[arg(long, value_name = "DIR")]
-    data: PathBuf,
+    data_dir: PathBuf,
     /// The address to listen on.
     #[arg(long, value_name = "HOST:PORT", default_value = "127.0.0.1:7490")]
     listen: String,
@@ -39,7 +39,7 @@ fn after_help() -> String {
     let methods: String = METHODS.iter().map(|method| format!("  {:<42}{}\n", method.token, method.note)).collect();
     format!(
         "Payment methods:\n{methods}\n\
-         Example:\n  boxoffice sandbox-provider --data provider --webhook http://127.0.0.1:7480/payment/webhook \\\n    \
+         Example:\n  boxoffice sandbox-provider --data-dir provider --webhook http://127.0.0.1:7480/payment/webhook \\\n    \
          --webhook-secret-file provider/webhook-secret --key-file provider/key"
     )
 }
@@ -51,7 +51,7 @@ fn after_help() -> String {
 pub fn run(args: SandboxArgs) -> anyhow::Result<ExitCode> {
     boxoffice_node::process::telemetry::start(None);
     let options = Options {
-        data: args.data,
+        data: args.data_dir,
         listen: args.listen,
         public_url: args.public_url,
         webhooks: args.webhook,

@@ -109,7 +109,7 @@ fn check_node(name: &str, response: &NodeResponses) -> Vec<Finding> {
         None => Finding::new(Verdict::Ok, "ready", name, "yes", ""),
         Some(why) => Finding::new(Verdict::Fail, "ready", name, why, "see BoxofficeNotReady in docs/operations.md"),
     });
-    for (labels, _) in sample.with_labels("setting_differs").filter(|(_, nodes)| *nodes > 0.0) {
+    for (labels, _) in sample.with_labels("setting_mismatches").filter(|(_, nodes)| *nodes > 0.0) {
         let setting = labels.split('"').nth(1).unwrap_or_default();
         let detail = format!("`{setting}` differs between nodes");
         findings.push(Finding::new(Verdict::Warn, "settings", name, detail, "correct the wrong configuration, and restart that node"));
@@ -146,7 +146,7 @@ fn check_node(name: &str, response: &NodeResponses) -> Vec<Finding> {
         findings.push(Finding::new(verdict, "open files", name, format!("limit {most:.0}"), FILES_ADVICE));
     }
     for of in ["peers", "ca", "clients"] {
-        let Some(left) = sample.value(&format!("certificate_seconds_left{{of=\"{of}\"}}")) else { continue };
+        let Some(left) = sample.value(&format!("certificate_remaining_seconds{{listener=\"{of}\"}}")) else { continue };
         let days = left / 86_400.0;
         let verdict = Verdict::above(-days, -CERTIFICATE_WARN_DAYS, -CERTIFICATE_FAIL_DAYS);
         findings.push(Finding::new(
@@ -237,7 +237,7 @@ fn check_backup(status: Option<&Value>) -> Finding {
         return Finding::new(Verdict::Fail, "backup", ALL, "no successful backup yet", advice);
     };
     let hours = jiff::Timestamp::now().duration_since(until).as_secs() as f64 / 3600.0;
-    if status["on_own_disk"] == true {
+    if status["on_local_disk"] == true {
         let detail = format!("{hours:.0} h old, on a node's own disk");
         return Finding::new(
             Verdict::above(hours, -1.0, BACKUP_FAIL_H),
@@ -288,8 +288,9 @@ mod tests {
         let metrics = "boxoffice_log_fsync_seconds_bucket{le=\"0.01\"} 10\nboxoffice_log_fsync_seconds_bucket{le=\"0.05\"} 100\n\
                        boxoffice_log_fsync_seconds_bucket{le=\"+Inf\"} 100\nboxoffice_search_lag_seconds 45\n\
                        boxoffice_group_digest_mismatches_total{group=\"3\"} 2\n\
-                       boxoffice_certificate_seconds_left{of=\"peers\"} 864000\nboxoffice_setting_differs{setting=\"tickets\"} 2\n\
-                       boxoffice_setting_differs{setting=\"groups\"} 0\n";
+                       boxoffice_certificate_remaining_seconds{listener=\"peers\"} 864000\n\
+                       boxoffice_setting_mismatches{setting=\"tickets\"} 2\n\
+                       boxoffice_setting_mismatches{setting=\"groups\"} 0\n";
         let found = check_node("n1", &node_responses(Some("the disk is full"), json!({"writable": false}), metrics));
         assert_eq!(
             words(&found),
@@ -353,7 +354,7 @@ mod tests {
         assert_eq!(check_backup(Some(&json!({"last": null}))).verdict, Verdict::Fail);
         let now = jiff::Timestamp::now().to_string();
         assert_eq!(check_backup(Some(&json!({"last": {"until": now}}))).verdict, Verdict::Ok);
-        assert_eq!(check_backup(Some(&json!({"last": {"until": now}, "on_own_disk": true}))).verdict, Verdict::Warn);
+        assert_eq!(check_backup(Some(&json!({"last": {"until": now}, "on_local_disk": true}))).verdict, Verdict::Warn);
         assert_eq!(check_backup(Some(&json!({"last": {"until": now}, "failure": "not mounted"}))).verdict, Verdict::Fail);
         assert_eq!(check_backup(Some(&json!({"last": {"until": "2020-01-01T00:00:00Z"}}))).verdict, Verdict::Fail);
     }

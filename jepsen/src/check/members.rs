@@ -58,7 +58,7 @@ fn violation(members: &[Value], expected: &BTreeMap<u64, Shard>, votes: u64) -> 
     }
     let number = |member: &Value, name: &str| member[name].as_u64().unwrap_or(0);
     for member in members {
-        let replicas = number(member, "votes") + number(member, "learns");
+        let replicas = number(member, "voter_groups") + number(member, "learner_groups");
         match expected.get(&number(member, "node")) {
             Some(shard)
                 if member["state"] != "active" || member["shard"] != shard.to_string() || replicas != shard.groups().count() as u64 =>
@@ -71,7 +71,7 @@ fn violation(members: &[Value], expected: &BTreeMap<u64, Shard>, votes: u64) -> 
             _ => {}
         }
     }
-    let sum: u64 = members.iter().map(|member| number(member, "votes")).sum();
+    let sum: u64 = members.iter().map(|member| number(member, "voter_groups")).sum();
     (sum != votes).then(|| format!("{sum} votes in all groups, expected {votes}"))
 }
 
@@ -89,9 +89,9 @@ mod tests {
     fn grown() -> Value {
         let member = |node: u64| {
             let (shard, learns) = (format!("{}/2", node % 2 + 1), u64::from(node == 7));
-            json!({"node": node, "shard": shard, "state": "active", "votes": 3 - learns, "learns": learns, "gone": false})
+            json!({"node": node, "shard": shard, "state": "active", "voter_groups": 3 - learns, "learner_groups": learns, "gone": false})
         };
-        let removed = json!({"node": 1, "shard": "1/1", "state": "removed", "votes": 0, "learns": 0, "gone": true});
+        let removed = json!({"node": 1, "shard": "1/1", "state": "removed", "voter_groups": 0, "learner_groups": 0, "gone": true});
         let told = json!({"by": 2, "members": std::iter::once(removed).chain((2..=7).map(member)).collect::<Vec<_>>()});
         json!({"expected": (2..=7).map(member).collect::<Vec<_>>(), "told": vec![told; 6]})
     }
@@ -104,13 +104,13 @@ mod tests {
     #[test]
     fn a_wrong_registry_is_found() {
         for (node, change) in [
-            (1, json!({"votes": 1})),
+            (1, json!({"voter_groups": 1})),
             (1, json!({"state": "active"})),
             (1, json!({"gone": false})),
             (2, json!({"state": "joining"})),
             (2, json!({"shard": "2/2"})),
-            (2, json!({"learns": 1})),
-            (2, json!({"votes": 2, "learns": 1})),
+            (2, json!({"learner_groups": 1})),
+            (2, json!({"voter_groups": 2, "learner_groups": 1})),
             (2, json!({"node": 9})),
         ] {
             let mut seen = grown();

@@ -12,7 +12,7 @@ use serde::Serialize;
 use serde_json::Value;
 
 use super::{Anomaly, Verdict};
-use crate::cluster::BANK_TIME_S;
+use crate::cluster::AUTHENTICATION_TIMEOUT_S;
 use crate::history::{Kind, Op};
 use crate::provider::{Intent, Refund};
 
@@ -131,7 +131,7 @@ impl Case<'_> {
         };
         let (state, payment) = (text(&self.order["state"]), text(&self.order["payment"]));
         let expected = match (state, payment) {
-            ("confirmed" | "part_refunded" | "refunded" | "charged_back", "captured") => Amounts {
+            ("confirmed" | "partially_refunded" | "refunded" | "charged_back", "captured") => Amounts {
                 reserved: 0,
                 captured: cents(&self.order["total"]),
                 refunded: cents(&self.order["refunded"]).saturating_sub(self.postponed()),
@@ -208,7 +208,7 @@ pub fn check_pins(books: &Books) -> Verdict {
     let (mut verdict, mut longest) = (Verdict::default(), 0);
     for attempt in books.orders.iter().flat_map(|order| items(&order["attempts"])) {
         let id = text(&attempt["id"]);
-        let allowed = PIN_MAX_MS + if at_bank.contains(id) { BANK_TIME_S * 1000 } else { 0 };
+        let allowed = PIN_MAX_MS + if at_bank.contains(id) { AUTHENTICATION_TIMEOUT_S * 1000 } else { 0 };
         let pinned = attempt["pinned_ms"].as_u64();
         longest = longest.max(pinned.unwrap_or(0));
         let detail = match pinned {

@@ -10,7 +10,7 @@ use crate::shard;
 /// The timeout until all replicas have a common index.
 const TIMEOUT: Duration = Duration::from_secs(60);
 /// The metric that counts uses of a group that the node does not hold.
-const MISROUTED: &str = "boxoffice_misrouted_total";
+const MISROUTED: &str = "boxoffice_shard_misrouted_calls_total";
 /// Anomalies, and the words that show them in a log. A restart resets [`MISROUTED`], but the log keeps a line for each count.
 const WRONG_IN_LOGS: [(&str, &str); 2] = [("panic", "panicked at"), ("misrouted", "a group of another shard was expected")];
 

@@ -70,7 +70,7 @@ impl Cluster {
 
     /// Removes a node permanently and kills its process once it is in no group.
     pub async fn remove(&self, node: u64) -> anyhow::Result<()> {
-        let remove = ["cluster", "remove", &node.to_string(), "--yes", "--wait-s", "120", "-o", "json"];
+        let remove = ["cluster", "remove", &node.to_string(), "--yes", "--wait", "120", "-o", "json"];
         // It is refused while a group needs the node for its quorum, because another one is down.
         self.retry_command_on(&remove, &[AGAIN.as_slice(), &[REFUSED]].concat()).await?;
         lock(&self.members).retain(|member| *member != node);

@@ -16,7 +16,7 @@ impl Nemesis<'_> {
         let joined = self.replace(victim).await?;
         self.rest().await;
         self.cluster.drain(victim).await.context("cannot drain the node")?;
-        wait_for_member(self.cluster, victim, "drained", |member| member["votes"] == 0 && member["leads"] == 0).await?;
+        wait_for_member(self.cluster, victim, "drained", |member| member["voter_groups"] == 0 && member["leader_groups"] == 0).await?;
         self.cluster.remove(victim).await.context("cannot remove the node")?;
         Ok((true, format!("node {joined} joined; node {victim} was drained and removed")))
     }
@@ -45,7 +45,8 @@ impl Nemesis<'_> {
     /// Adds a node to the shard of another one, and waits until it votes.
     async fn replace(&self, old: u64) -> anyhow::Result<u64> {
         let joined = self.cluster.join(self.cluster.shard(old)).await.context("no new node can join")?;
-        wait_for_member(self.cluster, joined, "active", |member| member["state"] == "active" && member["votes"].as_u64() > Some(0)).await?;
+        wait_for_member(self.cluster, joined, "active", |member| member["state"] == "active" && member["voter_groups"].as_u64() > Some(0))
+            .await?;
         Ok(joined)
     }
 }

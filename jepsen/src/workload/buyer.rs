@@ -248,7 +248,7 @@ impl Buyer {
 /// Whether two responses to one key can be right. A node does not remember a hold that it refused because of its sale round, so each copy
 /// can get another reason, but none may succeed.
 fn are_consistent(a: &Reply, b: &Reply) -> bool {
-    let is_about_the_round = |reply: &Reply| matches!(reply.code(), "sold_out" | "sale_round_changed" | "sale_not_on");
+    let is_about_the_round = |reply: &Reply| matches!(reply.code(), "sold_out" | "sale_round_changed" | "sale_not_open");
     if is_about_the_round(a) || is_about_the_round(b) {
         return a.status >= 400 && b.status >= 400;
     }

@@ -284,7 +284,9 @@ impl Queues {
                     return EnterResult::Inside(body["pass"].as_str().unwrap_or_default().into());
                 }
                 // Or they have a session with another account, which holds seats.
-                Outcome::Reply(reply) if reply.body["reason"] == "join_again" || reply.code() == "wrong_state" => turn = EnterResult::Over,
+                Outcome::Reply(reply) if reply.body["reason"] == "not_in_queue" || reply.code() == "wrong_state" => {
+                    turn = EnterResult::Over
+                }
                 Outcome::Open if matches!(turn, EnterResult::NotYet) => turn = EnterResult::Unknown,
                 _ => {}
             }
@@ -469,7 +471,7 @@ fn value(write: &Write, reply: &Reply) -> Result<Value, (String, Value)> {
             Ok(json!({"number": body["number"], "early": body["early"], "position": body["position"]}))
         }
         ("enter", 200) => Ok(json!({})),
-        ("enter", 409) if matches!(code, "not_your_turn" | "join_again") => {
+        ("enter", 409) if matches!(code, "not_your_turn" | "not_in_queue") => {
             Err((body["reason"].as_str().unwrap_or(code).to_owned(), Value::Null))
         }
         ("enter", 409) if code == "wrong_state" => Err((code.to_owned(), Value::Null)),

@@ -111,7 +111,7 @@ pub async fn venue(cluster: &Cluster, http: &Http, coordinator: &str, name: &str
 pub fn event_body(name: &str, venue: &str, price: u64) -> Value {
     json!({
         "name": name, "category": "test", "venue": venue, "starts_at": "2031-05-01T19:30:00Z", "currency": "EUR", "prices": [price],
-        "per_user_limit": 0, "lapses_max": 0, "hold_ttl_s": 120,
+        "per_user_limit": 0, "abandoned_holds_max": 0, "hold_ttl_s": 120,
     })
 }
 

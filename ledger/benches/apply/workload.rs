@@ -82,7 +82,7 @@ pub fn on_sale(price: u64) -> (SeatLedger, Clock) {
         let offset = number as u32 * 32 * 1024;
         apply(SeatCommand::PlanChunk(BlobChunk { hash, total: bytes.len() as u32, offset, bytes: piece.to_vec() }));
     }
-    let terms = SaleTerms { per_user_limit: 4, lapses_max: 0, ..SaleTerms::new(Currency::parse("EUR").unwrap(), vec![price]) };
+    let terms = SaleTerms { per_user_limit: 4, abandoned_holds_max: 0, ..SaleTerms::new(Currency::parse("EUR").unwrap(), vec![price]) };
     apply(SeatCommand::CreateEvent { event: event(), plan: hash, terms });
     apply(SeatCommand::SetSale { request: request(u64::MAX), event: event(), action: SaleAction::Open });
     (ledger, clock)

@@ -321,7 +321,7 @@ fn of_order(old: Option<&OrderRecord>, new: &OrderRecord) -> Option<News> {
         OrderState::Cancelled if before != OrderState::Cancelled => Some(News::PaymentFailed(new.id)),
         OrderState::ChargedBack if before != OrderState::ChargedBack => Some(News::ChargedBack(new.id)),
         _ if new.refunded < refunded_before => Some(News::RefundFailed { order: new.id, amount: refunded_before - new.refunded }),
-        OrderState::PartRefunded | OrderState::Refunded if refunded > 0 || before != new.state => {
+        OrderState::PartiallyRefunded | OrderState::Refunded if refunded > 0 || before != new.state => {
             Some(News::Refunded { order: new.id, amount: refunded })
         }
         _ if old.is_none() => Some(News::Ordered(new.id)),

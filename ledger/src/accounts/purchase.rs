@@ -279,7 +279,7 @@ mod tests {
             let (id, event) = (OrderId(ids.0 & !0xffff), EventId(ids.1));
             let mut purchase = purchase(id, event, tickets.len() as u16);
             purchase.order = purchase.order.zip(amounts).map(|(order, (revision, [total, discount, refunded, receipt]))| {
-                OrderRecord { revision, total, discount, refunded, receipt, state: OrderState::PartRefunded, ..order }
+                OrderRecord { revision, total, discount, refunded, receipt, state: OrderState::PartiallyRefunded, ..order }
             });
             for (ticket, (numbers, section, row, to)) in purchase.tickets.iter_mut().zip(tickets) {
                 let (epoch, seat, area, level, price, [void, moved, is_silent]) = numbers;

@@ -46,7 +46,7 @@ fn audit_details(command: &CatalogCommand, id: u128, version: u64) -> Option<(Au
         }
         CatalogCommand::Member(command) => (AuditAction::MemberChanged, format!("n{id}"), member_audit_detail(command)?),
         CatalogCommand::BackupStatus(BackupCommand::Ask { .. }) => {
-            (AuditAction::BackupAsked, text(BackupId(id)), String::from("a full backup"))
+            (AuditAction::BackupRequested, text(BackupId(id)), String::from("a full backup"))
         }
         CatalogCommand::BackupStatus(
             BackupCommand::Note(_) | BackupCommand::Restored(_) | BackupCommand::Reconciled { .. } | BackupCommand::Shipped(_),

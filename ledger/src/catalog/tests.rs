@@ -43,7 +43,7 @@ fn status(line: &Line<'_>) -> EventStatus {
 fn terms(line: &Line<'_>) -> SaleTerms {
     SaleTerms {
         offer_ttl: Some(Millis::from_mins(30)),
-        lapses_max: 0,
+        abandoned_holds_max: 0,
         hold_ttl: Millis::from_secs(line.number("ttl", 480)),
         orphan_rule: true,
         ticket_types: line.text("types").map_or_else(Vec::new, |names| names.split(',').map(free_type).collect()),
@@ -105,7 +105,7 @@ fn command(line: &Line<'_>, step: u64) -> CatalogCommand {
         opens_at: None,
         has_queue: false,
         prices: vec![100],
-        has_moving_prices: false,
+        has_dynamic_pricing: false,
     };
     match line.verb {
         "plan" => plan_chunk(line.number("hash", 1) as u8),

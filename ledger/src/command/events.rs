@@ -278,7 +278,7 @@ pub struct SaleSummary {
     pub prices: Vec<u64>,
     /// Whether a price can change by itself.
     #[n(11)]
-    pub has_moving_prices: bool,
+    pub has_dynamic_pricing: bool,
 }
 
 /// The visitors of an event that a node has seen.

@@ -28,7 +28,7 @@ pub struct SaleTerms {
     /// How many holds one user may release or let expire within a day before the next hold must wait, longer each time
     /// ([`crate::seats::Lapses`]). 0 = no limit.
     #[n(3)]
-    pub lapses_max: u32,
+    pub abandoned_holds_max: u32,
     /// The TTL of a hold: 2 to 30 minutes.
     #[n(4)]
     pub hold_ttl: Millis,
@@ -68,7 +68,7 @@ impl SaleTerms {
             currency,
             prices,
             per_user_limit: 8,
-            lapses_max: 12,
+            abandoned_holds_max: 12,
             hold_ttl: Millis::from_mins(8),
             orphan_rule: false,
             opens_at: None,

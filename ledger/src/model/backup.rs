@@ -23,7 +23,7 @@ pub struct BackupNote {
     #[n(0)]
     pub backup: BackupId,
     #[n(1)]
-    pub began_at: Timestamp,
+    pub started_at: Timestamp,
     #[n(2)]
     pub ended_at: Timestamp,
     #[n(3)]

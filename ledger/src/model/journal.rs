@@ -86,7 +86,7 @@ mod tests {
     fn changes_of_prices_survive_encoding() {
         use crate::model::plan::LevelIndex;
         use crate::model::pricing::{Inputs, Policy, PriceCause, PriceChange, Tier};
-        let inputs = Inputs { capacity: 9, sold: 5, sold_before: 4, since: Timestamp(7), held: 2, smooth_before: 1500 };
+        let inputs = Inputs { capacity: 9, sold: 5, sold_before: 4, since: Timestamp(7), held: 2, smoothed_held_before: 1500 };
         let policy = Policy::Tiers(vec![Tier { places: 4, price: 80 }, Tier { places: 0, price: 90 }]);
         let causes = [
             PriceCause::Demand(inputs),

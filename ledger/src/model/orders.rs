@@ -1,7 +1,7 @@
 //! Orders, payment attempts and tickets: their records, and the allowed state transitions. The effects on seats are in `seats`.
 //!
 //! ```text
-//! order    AwaitingPayment -> Confirmed -> PartRefunded -> Refunded
+//! order    AwaitingPayment -> Confirmed -> PartiallyRefunded -> Refunded
 //!                          -> Failed       (all of them) -> Cancelled, when the reserved money cannot be captured
 //!                                          (all of them) -> ChargedBack, when a dispute is lost
 //! attempt  Created -> [Unknown ->] [RequiresAction ->] Authorized -> Captured
@@ -101,7 +101,7 @@ pub struct Attempt {
     #[n(1)]
     pub state: AttemptState,
     #[n(2)]
-    pub begun_at: Timestamp,
+    pub started_at: Timestamp,
     /// The start in steady time, from which durations are measured.
     #[n(3)]
     pub begun: Steady,
@@ -237,7 +237,7 @@ impl Attempt {
         Self {
             id,
             state,
-            begun_at: now.at,
+            started_at: now.at,
             begun: now.steady,
             method: none.clone(),
             code: none.clone(),
@@ -318,7 +318,7 @@ impl Order {
 
     /// Whether it was confirmed and has not been cancelled since.
     pub fn is_confirmed(&self) -> bool {
-        matches!(self.state, OrderState::Confirmed | OrderState::PartRefunded | OrderState::Refunded | OrderState::ChargedBack)
+        matches!(self.state, OrderState::Confirmed | OrderState::PartiallyRefunded | OrderState::Refunded | OrderState::ChargedBack)
     }
 
     /// The tickets with their ids.

@@ -129,7 +129,7 @@ pub struct Inputs {
     pub held: u32,
     /// The smoothed number of held places at the previous step, in thousandths.
     #[n(5)]
-    pub smooth_before: u64,
+    pub smoothed_held_before: u64,
 }
 
 /// The result of a price step.
@@ -148,7 +148,7 @@ pub struct PriceStep {
 impl Inputs {
     /// The smoothed number of held places, in thousandths.
     pub fn smooth(&self) -> u64 {
-        let before = u128::from(self.smooth_before);
+        let before = u128::from(self.smoothed_held_before);
         ((before * 3 + u128::from(self.held) * 1000) / 4).min(u128::from(u32::MAX) * 1000) as u64
     }
 

@@ -286,7 +286,7 @@ pub enum QueueReason {
     Paused,
     /// The number is not in the join list since a restore, or its session is over. The person can join again, at the end of the queue.
     #[n(2)]
-    JoinAgain,
+    NotInQueue,
     /// The position is not below the threshold yet.
     #[strum(serialize = "wait")]
     #[n(3)]

@@ -72,14 +72,14 @@ pub struct Webhook {
     pub created_at: Timestamp,
     /// When it was disabled after failing for [`GIVE_UP_AFTER`].
     #[n(10)]
-    pub given_up_at: Option<Timestamp>,
+    pub disabled_at: Option<Timestamp>,
     /// Incremented by each change, from 1.
     #[n(11)]
     pub version: u64,
     /// When its owner last created or changed it. If the owner has revoked all access to the account since, the webhook is no longer valid.
     #[n(12)]
     pub set_at: Timestamp,
-    /// The value of `given_up_at`, until the e-mail about it is in the queue of the owner's group.
+    /// The value of `disabled_at`, until the e-mail about it is in the queue of the owner's group.
     #[n(13)]
     pub untold: Option<Timestamp>,
 }
@@ -193,7 +193,7 @@ pub enum WebhookCommand {
         webhook: WebhookId,
         /// When it was disabled.
         #[n(1)]
-        given_up_at: Timestamp,
+        disabled_at: Timestamp,
     },
 }
 

@@ -42,7 +42,7 @@ type Details = (AuditAction, String, String);
 /// `None` for commands that are not recorded.
 fn audit_details(command: &SeatCommand, outcome: &SeatOutcome) -> Option<Details> {
     Some(match command {
-        SeatCommand::SetSale { event, action, .. } => (AuditAction::SaleMoved, text(*event), action.into_str().into()),
+        SeatCommand::SetSale { event, action, .. } => (AuditAction::SaleStateChanged, text(*event), action.into_str().into()),
         SeatCommand::Block { event, seats, action, reason, .. } => {
             (AuditAction::SeatsBlocked, text(*event), format!("{} {} seats: {reason}", action.into_str(), seats.len()))
         }

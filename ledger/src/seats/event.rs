@@ -154,7 +154,7 @@ impl EventSale {
     pub(crate) fn check_open(&self, clock: Timestamp) -> Result<(), Rejection> {
         let (state, opens_at) = (self.head.state, self.terms.opens_at);
         let is_open = state == SaleState::OnSale && opens_at.is_none_or(|opens_at| opens_at <= clock);
-        if is_open { Ok(()) } else { Err(Rejection::SaleNotOn { state, opens_at }) }
+        if is_open { Ok(()) } else { Err(Rejection::SaleNotOpen { state, opens_at }) }
     }
 
     /// The last receipt number issued. Receipt numbers are consecutive, from 1.
@@ -213,7 +213,7 @@ impl EventSale {
             opens_at: self.terms.opens_at,
             has_queue: self.queue.is_some(),
             prices: self.prices(),
-            has_moving_prices: self.has_moving_prices(),
+            has_dynamic_pricing: self.has_dynamic_pricing(),
         }
     }
 

@@ -120,9 +120,14 @@ pub(crate) fn order(event: EventId, order: &Order) -> u128 {
 }
 
 fn attempt(hasher: RecordHasher, attempt: &Attempt) -> RecordHasher {
-    let Attempt { id, state, begun_at, begun, method, code, reference, deadline, action, decided_at, must_cancel } = attempt;
-    let hasher =
-        hasher.u128(id.0).u64(u64::from(*must_cancel) << 8 | *state as u64).u64(begun_at.0).u64(begun.0).u64(deadline.0).u64(decided_at.0);
+    let Attempt { id, state, started_at, begun, method, code, reference, deadline, action, decided_at, must_cancel } = attempt;
+    let hasher = hasher
+        .u128(id.0)
+        .u64(u64::from(*must_cancel) << 8 | *state as u64)
+        .u64(started_at.0)
+        .u64(begun.0)
+        .u64(deadline.0)
+        .u64(decided_at.0);
     let hasher = hasher.bytes(method.as_bytes()).bytes(code.as_bytes()).bytes(reference.as_bytes());
     hasher.bytes(action.as_deref().unwrap_or_default().as_bytes())
 }

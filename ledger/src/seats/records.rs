@@ -324,8 +324,8 @@ pub struct UserCount {
 }
 
 /// A user's holds of an event that were released or expired within the last day. Holding again and again without paying keeps seats from
-/// other buyers. So after [`crate::command::SaleTerms::lapses_max`] lapses the user must wait before the next hold: until 10 minutes after
-/// the last lapse, then 20, and so on up to an hour. Derived from the holds.
+/// other buyers. So after [`crate::command::SaleTerms::abandoned_holds_max`] lapses the user must wait before the next hold: until 10
+/// minutes after the last lapse, then 20, and so on up to an hour. Derived from the holds.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Lapses {
     pub count: u32,

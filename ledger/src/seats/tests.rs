@@ -61,7 +61,7 @@ fn terms() -> SaleTerms {
     SaleTerms {
         offer_ttl: Some(Millis::from_mins(30)),
         per_user_limit: 6,
-        lapses_max: 0,
+        abandoned_holds_max: 0,
         orphan_rule: true,
         opens_at: Some(Timestamp(5)),
         ..SaleTerms::new(Currency::parse("EUR").unwrap(), vec![2500, 0])
@@ -272,7 +272,7 @@ fn outcomes() -> Vec<SeatOutcome> {
         SeatOutcome::Confirmed(confirmation),
         SeatOutcome::Voided { order: order_id(1), refund: 2500, currency },
         SeatOutcome::Blocked { revoked: vec![hold_id(1), hold_id(2)] },
-        SeatOutcome::Rejected(Rejection::NothingFits),
+        SeatOutcome::Rejected(Rejection::NoMatchingSeats),
     ]
 }
 

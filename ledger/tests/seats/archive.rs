@@ -196,7 +196,7 @@ fn an_archived_event_is_not_created_or_sold_again() {
     }
     assert!(ledger.event(event()).is_none() && ledger.has_event(event()));
     let hold = apply(&mut ledger, &random::hold_of_seat(6)).outcome;
-    assert_eq!(hold, SeatOutcome::Rejected(Rejection::SaleNotOn { state: SaleState::Closed, opens_at: None }));
+    assert_eq!(hold, SeatOutcome::Rejected(Rejection::SaleNotOpen { state: SaleState::Closed, opens_at: None }));
     let covers = |name| ledger.stubs().covering(order_id(name)).count();
     assert_eq!((covers("o1"), covers("o2"), covers("x1"), ledger.stubs().archived(event()).unwrap().totals.sold), (1, 0, 0, 2));
 }

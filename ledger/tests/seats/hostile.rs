@@ -50,7 +50,7 @@ fn of_buyers() -> impl Strategy<Value = SeatCommand> {
                     terms: SaleTerms {
                         prices: numbers.into_iter().take(2).collect(),
                         per_user_limit: a as u32,
-                        lapses_max: c as u32,
+                        abandoned_holds_max: c as u32,
                         hold_ttl: Millis(b),
                         opens_at: flag.then_some(Timestamp(c)),
                         ..house::terms()

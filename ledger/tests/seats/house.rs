@@ -29,7 +29,7 @@ pub fn event() -> EventId {
 pub fn terms() -> SaleTerms {
     SaleTerms {
         per_user_limit: 0,
-        lapses_max: 0,
+        abandoned_holds_max: 0,
         refunds: RefundPolicy { who: RefundWho::Buyer, ..RefundPolicy::default() },
         ..SaleTerms::new(Currency::parse("EUR").unwrap(), vec![5000, 3000])
     }

@@ -216,7 +216,7 @@ proptest! {
             (SeatOutcome::Hold(info), Some(expected)) => {
                 prop_assert_eq!(info.seats.iter().map(|seat| seat.0).collect::<Vec<_>>(), expected, "in {}", text);
             }
-            (SeatOutcome::Rejected(Rejection::NothingFits), None) => (),
+            (SeatOutcome::Rejected(Rejection::NoMatchingSeats), None) => (),
             (outcome, expected) => prop_assert!(false, "{:?}, a plain search finds {:?} in {}", outcome, expected, text),
         }
     }

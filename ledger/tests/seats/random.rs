@@ -187,7 +187,7 @@ fn terms() -> impl Strategy<Value = SaleTerms> {
     (0_u32..9, any::<bool>(), 0_u8..4, 0_u32..5).prop_map(|(limit, orphan_rule, free, times)| SaleTerms {
         refunds: RefundPolicy { keep_bps: limit * 500, keep_fixed: u64::from(limit), ..house::terms().refunds },
         per_user_limit: limit,
-        lapses_max: [0, 0, 3][limit as usize % 3],
+        abandoned_holds_max: [0, 0, 3][limit as usize % 3],
         orphan_rule,
         prices: if free == 0 { vec![0, 0] } else { vec![5000, 3000] },
         hold_ttl: Millis::from_mins(2),

@@ -167,7 +167,7 @@ fn rejection(sale: &EventSale, why: &Rejection) -> String {
             format!("unavailable {}{instead}", parts.join(" "))
         }
         Rejection::Orphans { seats: alone } => format!("orphans {}", seats(sale, alone)),
-        Rejection::SaleNotOn { state, opens_at } => {
+        Rejection::SaleNotOpen { state, opens_at } => {
             format!("not on sale: {state:?}{}", opens_at.map_or_else(String::new, |at| format!(", opens at {}", time(at))))
         }
         Rejection::TooSoon { retry_at } => format!("too soon{}", retry_at.map_or_else(String::new, |at| format!(" until {}", time(at)))),

@@ -23,7 +23,7 @@ pub fn changed<'a>(mut terms: SaleTerms, words: impl Iterator<Item = &'a str>) -
 pub fn change(terms: &mut SaleTerms, word: (&str, &str)) {
     match word {
         ("limit", value) => terms.per_user_limit = value.parse().unwrap(),
-        ("lapses", value) => terms.lapses_max = value.parse().unwrap(),
+        ("lapses", value) => terms.abandoned_holds_max = value.parse().unwrap(),
         ("ttl", value) => terms.hold_ttl = Millis::from_mins(value.strip_suffix('m').unwrap().parse().unwrap()),
         ("offer", value) => terms.offer_ttl = Some(Millis::from_mins(value.strip_suffix('m').unwrap().parse().unwrap())),
         ("prices", value) => terms.prices = value.split(',').map(|price| price.parse().unwrap()).collect(),

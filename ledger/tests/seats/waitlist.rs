@@ -170,7 +170,7 @@ fn an_offer_cannot_be_extended_and_a_revoked_one_does_not_cost_the_place() {
 
 #[test]
 fn a_release_does_not_look_at_buyers_who_cannot_use_the_seat() {
-    let terms = SaleTerms { per_user_limit: 50, lapses_max: 1, ..house::terms() };
+    let terms = SaleTerms { per_user_limit: 50, abandoned_holds_max: 1, ..house::terms() };
     let mut script = Script::new(house::on_sale(&house::plan("S A=1 | Floor*195"), &terms));
     let mut run = |line: String| assert!(!script.run(&line).starts_with("refused"), "{line}");
     run("hold A1 Floor*49 user=1 id=h1".into());
@@ -203,7 +203,7 @@ proptest! {
         limit in 0_u32..4,
         steps in prop::collection::vec((0_u8..20, 1_u64..4, 1_u64..9, prop_oneof![9 => 1_u64..20, 1 => 400_u64..2000]), 1..120),
     ) {
-        let terms = SaleTerms { prices: vec![0, 30], per_user_limit: limit, lapses_max: 2 * (limit % 2), ..house::terms() };
+        let terms = SaleTerms { prices: vec![0, 30], per_user_limit: limit, abandoned_holds_max: 2 * (limit % 2), ..house::terms() };
         let mut script = Script::new(house::on_sale(&house::plan("S A=4 B=.ac. | T/1 A=3"), &terms));
         let mut restarted = Script::new(script.ledger.clone());
         let (mut at, user_of) = (0, |number: u64| number % 6 + 1);
@@ -230,7 +230,7 @@ proptest! {
             prop_assert_eq!(restarted.ledger.digest(), script.ledger.digest(), "after {:?}", line);
             let (sale, now) = (script.ledger.event(event()).unwrap(), script.ledger.now());
             // The end of a waiting time causes no offer by itself.
-            for user in (1..=6).map(user_id).filter(|_| terms.lapses_max == 0) {
+            for user in (1..=6).map(user_id).filter(|_| terms.abandoned_holds_max == 0) {
                 let Some(entry) = sale.waitlist_entry(user, now).filter(|entry| entry.position.is_some()) else { continue };
                 let (quantity, max_price) = (entry.quantity, entry.max_price);
                 let choice = Choice::Best { quantity, section: None, max_price, split: false, accessible: false };

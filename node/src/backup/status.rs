@@ -30,7 +30,7 @@ pub struct StatusSnapshot {
     /// Why this node could not write to the configured directory, whether it makes the backups or not.
     pub dir_failure: Option<String>,
     /// Whether the configured directory is on this node's data disk or system disk.
-    pub is_dir_on_own_disk: bool,
+    pub is_dir_on_local_disk: bool,
 }
 
 impl StatusSnapshot {

@@ -19,7 +19,7 @@ pub fn fingerprints(config: &Config, secret: &[u8; 32]) -> BTreeMap<String, u64>
         ("payment.return_url", config.return_url()),
         ("payment.publishable_key", format!("{:?}", payment.publishable_key)),
         ("site", format!("{:?}", config.site)),
-        ("payment.bank_time_s", payment.bank_time_ms().to_string()),
+        ("payment.authentication_timeout_s", payment.bank_time_ms().to_string()),
         ("payment.requests_per_second", format!("{:?}", payment.requests_per_second)),
         ("tickets", format!("{:?}", config.tickets)),
         ("accounts", format!("{:?}", config.accounts)),
@@ -27,7 +27,7 @@ pub fn fingerprints(config: &Config, secret: &[u8; 32]) -> BTreeMap<String, u64>
         ("media.base_url", media.base().to_owned()),
         ("media.s3", format!("{:?}", bucket(&media.s3))),
         ("public_url", format!("{:?}", config.public_url)),
-        ("backup", format!("{} {} {} {:?}", backup.enabled, backup.every_hours, backup.ship_seconds, bucket(&backup.s3))),
+        ("backup", format!("{} {} {} {:?}", backup.enabled, backup.interval_hours, backup.ship_interval_s, bucket(&backup.s3))),
         ("backup.key_file", backup.key_file.is_some().to_string()),
     ];
     values.into_iter().map(|(name, value)| (name.to_owned(), fingerprint(name, &value))).collect()

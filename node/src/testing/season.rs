@@ -61,7 +61,7 @@ impl Season {
         let event = EventId::new(self.at.as_millis(), Slot::new(self.draw() as u16 & !7), self.draw());
         let terms = SaleTerms {
             per_user_limit: 0,
-            lapses_max: 0,
+            abandoned_holds_max: 0,
             ..SaleTerms::new(Currency::parse("EUR").context("not a currency")?, vec![PRICE])
         };
         self.apply(&SeatCommand::CreateEvent { event, plan: PLAN, terms })?;

@@ -66,7 +66,7 @@ fn event() -> Event {
         known_start: None,
         duration: None,
         plan: PlanHash([0; 32]),
-        terms: SaleTerms { per_user_limit: 0, lapses_max: 0, ..SaleTerms::new(Currency::parse("EUR").unwrap(), vec![12_550]) },
+        terms: SaleTerms { per_user_limit: 0, abandoned_holds_max: 0, ..SaleTerms::new(Currency::parse("EUR").unwrap(), vec![12_550]) },
         owner: UserId(2),
         status: EventStatus::Published,
         provisioned: true,

@@ -41,7 +41,7 @@ async fn every_action_of_staff_on_a_sale_is_recorded() {
     let policy = staff.request("PATCH", &format!("/event/{event}/price")).json(&fixed);
     let _ = staff.send(policy).await.expect("a response").expect(200);
     // A refused action has no entry.
-    let _ = staff.post(&format!("/event/{event}/resume"), &json!({})).await.problem(409, "sale_move_refused");
+    let _ = staff.post(&format!("/event/{event}/resume"), &json!({})).await.problem(409, "invalid_sale_transition");
     let _ = staff.post(&format!("/event/{event}/cancel"), &json!({})).await.expect(200);
 
     let about = |entry: &Value| entry["target"] == event.as_str() || entry["target"] == order.as_str();
@@ -51,15 +51,15 @@ async fn every_action_of_staff_on_a_sale_is_recorded() {
         let done = entries(&reader, group, "done", about).await;
         let seen: Vec<_> = done.iter().map(|entry| (entry["action"].as_str().expect("a name"), entry["detail"].as_str())).collect();
         let expected = [
-            ("sale_moved", Some("pause")),
-            ("sale_moved", Some("resume")),
+            ("sale_state_changed", Some("pause")),
+            ("sale_state_changed", Some("resume")),
             ("seats_blocked", Some("block 2 seats: camera")),
             ("order_refunded", Some("0.00 EUR for the order: a mistake")),
             ("promo_changed", Some("TENTH: created")),
             ("promo_changed", Some("TENTH: switched off")),
             ("seats_allocated", Some("Fans: set aside 2 seats and places")),
             ("price_policy_changed", Some("level 0: fixed: enough")),
-            ("sale_moved", Some("cancel")),
+            ("sale_state_changed", Some("cancel")),
         ];
         assert_eq!(seen, expected, "{done:?}");
         assert!(done.iter().all(|entry| entry["actor"] == boss.user.as_str() && entry["address"] == "127.0.0.1"), "{done:?}");

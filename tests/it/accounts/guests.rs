@@ -59,14 +59,14 @@ async fn a_guest_buys_and_becomes_an_account() {
     let opened = at(3).post("/user/guest/open", &json!({"token": token})).await.expect(201);
     let (found, _) = shop::tickets(&as_person(&at(3), &opened)).await;
     assert_eq!(found.iter().map(shop::id).collect::<Vec<_>>().as_slice(), std::slice::from_ref(&ticket));
-    let _ = at(2).post("/user/guest/open", &json!({"token": format!("{token}x")})).await.problem(410, "link_over");
+    let _ = at(2).post("/user/guest/open", &json!({"token": format!("{token}x")})).await.problem(410, "link_expired");
     // A link is valid only for its own purpose.
-    let _ = at(2).post("/user/password/reset/confirm", &json!({"token": token, "password": PASSWORD})).await.problem(410, "link_over");
+    let _ = at(2).post("/user/password/reset/confirm", &json!({"token": token, "password": PASSWORD})).await.problem(410, "link_expired");
 
     let claim = json!({"token": token, "password": PASSWORD});
     assert_eq!(at(2).post("/user/guest/claim", &claim).await.status, 204);
-    let _ = at(1).post("/user/guest/claim", &claim).await.problem(410, "link_over");
-    let _ = at(1).post("/user/guest/open", &json!({"token": token})).await.problem(410, "link_over");
+    let _ = at(1).post("/user/guest/claim", &claim).await.problem(410, "link_expired");
+    let _ = at(1).post("/user/guest/open", &json!({"token": token})).await.problem(410, "link_expired");
     session_ends(&gus, &event).await;
     assert_eq!(shop::hold(&gus, &event, &[1]).await.status, 401, "the guest's session is over");
     let person = as_person(&at(1), &log_in(&at(1), &email, PASSWORD).await.expect(201));
@@ -93,7 +93,7 @@ async fn a_guest_whose_email_has_an_account_hands_the_tickets_over() {
     // Only the account with the same e-mail address can take over the tickets.
     let stranger = register(&at(1), "eve").await;
     let eve = as_person(&at(1), &log_in(&at(1), &stranger.email, PASSWORD).await.expect(201));
-    let _ = eve.post("/user/guest/hand-over", &json!({"token": token})).await.problem(410, "link_over");
+    let _ = eve.post("/user/guest/hand-over", &json!({"token": token})).await.problem(410, "link_expired");
     let hand_over = owner.request("POST", "/user/guest/hand-over").json(&json!({"token": token}));
     let done = owner.send_once(hand_over).await.expect("a response");
     // If the outcome is unknown, a retry cannot report how many tickets the first request handed over.
@@ -113,7 +113,7 @@ async fn a_guest_whose_email_has_an_account_hands_the_tickets_over() {
     assert_eq!(owner.get(&format!("/user/ticket/{}", expected[0])).await.expect(200)["state"], "issued");
     session_ends(&gus, &event).await;
     assert_eq!(gus.post(&format!("/event/{event}/hold"), &json!({"seats": [3]})).await.status, 401);
-    let _ = at(1).post("/user/guest/open", &json!({"token": token})).await.problem(410, "link_over");
+    let _ = at(1).post("/user/guest/open", &json!({"token": token})).await.problem(410, "link_expired");
 }
 
 #[tokio::test]
@@ -139,7 +139,7 @@ async fn a_guest_can_request_the_link_again() {
     opens(&cluster().email_with(&email, "New date: Salome").await.expect("an e-mail")).await;
     // Logging out everywhere also invalidates the link, and the guest gets a new one.
     assert_eq!(gus.delete("/session?all=true").await.status, 204);
-    let _ = at(1).post("/user/guest/open", &json!({"token": first})).await.problem(410, "link_over");
+    let _ = at(1).post("/user/guest/open", &json!({"token": first})).await.problem(410, "link_expired");
     let fresh = cluster().email_with(&email, "This is your new link").await.expect("an e-mail");
     assert_ne!(opens(&fresh).await, first);
 }
@@ -171,7 +171,7 @@ async fn the_recipient_of_a_ticket_offer_gets_an_e_mail() {
     let token = token(&message, "tickets").expect("a link");
     let eve = register(&at(1), "eve").await;
     let eve = as_person(&at(1), &log_in(&at(1), &eve.email, PASSWORD).await.expect(201));
-    let _ = eve.post("/user/email/confirm", &json!({"token": token})).await.problem(410, "link_over");
+    let _ = eve.post("/user/email/confirm", &json!({"token": token})).await.problem(410, "link_expired");
     let _ = ben.post("/user/email/confirm", &json!({"token": token})).await.expect(200);
     let _ = ben.post(&format!("/user/transfer/{ticket}/accept"), &json!({})).await.expect(200);
 }

@@ -117,9 +117,9 @@ async fn a_mailed_link_sets_the_password_once() {
         let set = at(3).post_with("/user/password/reset/confirm", &key, &body).await;
         assert_eq!(set.status, 204, "{}", set.text);
     }
-    let _ = at(1).post("/user/password/reset/confirm", &body).await.problem(410, "link_over");
+    let _ = at(1).post("/user/password/reset/confirm", &body).await.problem(410, "link_expired");
     let forged = json!({"token": format!("{}A", &token[..token.len() - 1]), "password": "a better one than that"});
-    let _ = at(1).post("/user/password/reset/confirm", &forged).await.problem(410, "link_over");
+    let _ = at(1).post("/user/password/reset/confirm", &forged).await.problem(410, "link_expired");
     let _ = refresh(&at(2), &session).await.problem(401, "unauthenticated");
     stops_writing(&as_person(&at(1), &session), 3).await;
     let _ = log_in(&at(2), &ada.email, "a better one than that").await.expect(201);

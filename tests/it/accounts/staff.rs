@@ -24,7 +24,7 @@ async fn a_single_organiser_builds_a_team_and_sees_an_outage() {
     let _ = admin.post("/staff", &json!({"email": first["data"][0]["email"], "role": "customer"})).await.expect(200);
     assert_eq!(admin.get("/staff").await.expect(200)["data"], second["data"]);
 
-    let is_healthy = |status: &Value| status["verdict"] == "bookings_work" && reachable(status) == [true; 3];
+    let is_healthy = |status: &Value| status["verdict"] == "operational" && reachable(status) == [true; 3];
     let healthy = status_when(&operator, is_healthy).await;
     assert_eq!(healthy["groups"][0]["replicas"].as_array().map(Vec::len), Some(3), "{healthy}");
     cluster.kill(2);

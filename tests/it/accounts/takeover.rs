@@ -114,7 +114,7 @@ async fn the_old_address_gets_the_account_back_from_a_thief_who_changed_it() {
         assert_eq!(undone.status, 204, "{}", undone.text);
     }
     for (path, token) in [("/user/email/undo", own_undo), ("/user/email/undo", token), ("/user/password/reset/confirm", reset)] {
-        let _ = at(2).post(path, &json!({"token": token, "password": "a thief's second attempt"})).await.problem(410, "link_over");
+        let _ = at(2).post(path, &json!({"token": token, "password": "a thief's second attempt"})).await.problem(410, "link_expired");
     }
     thief.assert_locked_out(&ada.email).await;
     let _ = log_in(&at(2), &second, NEW_PASSWORD).await.problem(401, "bad_credentials");
@@ -254,5 +254,5 @@ async fn a_queue_pass_of_an_account_is_useless_without_a_session_of_it() {
         assert_eq!(problem["errors"][0]["code"], "other_person");
     }
     // The owner's pass is accepted. They have not joined yet.
-    let _ = enter(&owner).await.problem(409, "join_again");
+    let _ = enter(&owner).await.problem(409, "not_in_queue");
 }

@@ -101,7 +101,7 @@ async fn an_email_changes_though_it_decides_the_group() {
         // The user may have entered somebody else's address, so the link alone is not enough to confirm it.
         let _ = at(node).post("/user/email/confirm", &json!({"token": token})).await.problem(401, "unauthenticated");
         let person = person.moved_to(&cluster().url(node));
-        let _ = person.post("/user/email/confirm", &json!({"token": format!("{token}x")})).await.problem(410, "link_over");
+        let _ = person.post("/user/email/confirm", &json!({"token": format!("{token}x")})).await.problem(410, "link_expired");
         for _ in 0..2 {
             let changed = person.post("/user/email/confirm", &json!({"token": token})).await.expect(200);
             assert_eq!((&changed["id"], &changed["email"]), (&json!(ada.id), &json!(next)), "round {round}");
@@ -125,10 +125,10 @@ async fn a_taken_email_is_revealed_only_with_its_link() {
     assert_eq!(asked.status, 202, "the same response as for a free one: {}", asked.text);
     let token = link(cluster(), &bob.email, "email").await;
     let victim = as_person(&at(3), &log_in(&at(3), &bob.email, PASSWORD).await.expect(201));
-    let _ = victim.post("/user/email/confirm", &json!({"token": token})).await.problem(410, "link_over");
+    let _ = victim.post("/user/email/confirm", &json!({"token": token})).await.problem(410, "link_expired");
     let person = person.moved_to(&cluster().url(3));
     let _ = person.post("/user/email/confirm", &json!({"token": token})).await.problem(409, "email_taken");
-    let _ = person.post("/user/email/confirm", &json!({"token": token})).await.problem(410, "link_over");
+    let _ = person.post("/user/email/confirm", &json!({"token": token})).await.problem(410, "link_expired");
     assert_eq!(log_in(&at(2), &ada.email, PASSWORD).await.expect(201)["user"]["id"], ada.id);
     assert_eq!(log_in(&at(2), &bob.email, PASSWORD).await.expect(201)["user"]["id"], bob.id);
 }
@@ -142,7 +142,7 @@ async fn the_first_admin_comes_from_a_link_that_is_in_no_log() {
     shop::eventually("the advice in the log", TIMEOUT, async || cluster.log(2).contains("boxoffice user admin-link").then_some(())).await;
     assert!((1..=3).all(|node| !cluster.log(node).contains(&token)), "many people read logs");
     let claim = |token: &str, email: &str| json!({"token": token, "email": email, "name": "Root", "password": PASSWORD});
-    let _ = client.post("/admin/claim", &claim("guess", "root@example.com")).await.problem(410, "link_over");
+    let _ = client.post("/admin/claim", &claim("guess", "root@example.com")).await.problem(410, "link_expired");
     let key = new_key();
     let admin = client.post_with("/admin/claim", &key, &claim(&token, "root@example.com")).await.expect(201);
     assert_eq!(admin["role"], "admin");
@@ -150,7 +150,7 @@ async fn the_first_admin_comes_from_a_link_that_is_in_no_log() {
     let third = Client::at(&cluster.url(3));
     assert_eq!(third.post_with("/admin/claim", &key, &claim(&token, "root@example.com")).await.expect(201)["id"], admin["id"]);
     for email in ["root@example.com", "eve@example.com"] {
-        let _ = third.post("/admin/claim", &claim(&token, email)).await.problem(410, "link_over");
+        let _ = third.post("/admin/claim", &claim(&token, email)).await.problem(410, "link_expired");
     }
     shop::eventually("the node to know that the cluster is claimed", TIMEOUT, async || {
         (third.get("/admin/claim").await.expect(200)["claimed"] == true).then_some(())
@@ -196,10 +196,10 @@ async fn the_first_admins_link_expires_once_there_was_an_admin() {
     set_role(&operator, &ada.id, "admin").await;
     let claim = |email: &str| json!({"token": token, "email": email, "name": "Root", "password": PASSWORD});
     for email in [&ada.email, &eve.email, &new_email("mallory")] {
-        let _ = client.post("/admin/claim", &claim(email)).await.problem(410, "link_over");
+        let _ = client.post("/admin/claim", &claim(email)).await.problem(410, "link_expired");
     }
     set_role(&operator, &ada.id, "customer").await;
-    let _ = client.post("/admin/claim", &claim(&ada.email)).await.problem(410, "link_over");
+    let _ = client.post("/admin/claim", &claim(&ada.email)).await.problem(410, "link_expired");
     assert_eq!(client.get("/admin/claim").await.expect(200)["claimed"], true);
 }
 

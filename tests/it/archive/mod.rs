@@ -112,7 +112,7 @@ async fn an_archived_event_reads_as_before_and_comes_back_for_late_changes() {
     assert_eq!(visitor.get(&format!("/event/{event}")).await.expect(200)["sale"]["state"], "closed");
     let _ = cluster.client(2, Role::Customer).get(&order).await.problem(404, "not_found");
     let _ = buyer.post(&format!("{order}/refund"), &json!({})).await.problem(410, "event_archived");
-    let _ = shop::hold(&buyer.moved_to(&cluster.url(3)), &event, &[3]).await.problem(409, "sale_not_on");
+    let _ = shop::hold(&buyer.moved_to(&cluster.url(3)), &event, &[3]).await.problem(409, "sale_not_open");
 
     // A late refund. Node 2 has the order from before it in its cache.
     let _ = staff.moved_to(&cluster.url(3)).post(&format!("{order}/refund"), &json!({"amount": 700})).await.expect(201);
@@ -142,7 +142,8 @@ async fn an_archived_event_reads_as_before_and_comes_back_for_late_changes() {
 #[tokio::test(flavor = "multi_thread")]
 async fn files_are_repaired_copied_to_new_nodes_and_restored() {
     let dir = tempfile::tempdir().expect("a folder");
-    let (backup, from) = (Backup { dir: Some(dir.path().into()), ship_seconds: 1, ..Backup::default() }, dir.path().display().to_string());
+    let (backup, from) =
+        (Backup { dir: Some(dir.path().into()), ship_interval_s: 1, ..Backup::default() }, dir.path().display().to_string());
     let at_once = Archive { after_days: 0, cache_mib: 0 };
     let mut cluster = Cluster::start(Options { backup, archive: at_once, ..Options::default() }).expect("the cluster starts");
     let (staff, user) = (cluster.client(1, Role::Coordinator), cluster.new_token(Role::Customer).user);

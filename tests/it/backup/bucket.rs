@@ -14,7 +14,7 @@ use crate::media::{picture, shown, uploaded};
 async fn a_lost_node_is_restored_from_a_bucket() {
     let place = tempfile::tempdir().expect("a folder");
     let Some(moto) = Moto::start(place.path()).await else { return };
-    let backup = Backup { s3: Some(moto.create_bucket("backups").await), ship_seconds: 1, keep: 1, ..Backup::default() };
+    let backup = Backup { s3: Some(moto.create_bucket("backups").await), ship_interval_s: 1, keep: 1, ..Backup::default() };
     let media = Media { s3: Some(moto.create_bucket("images").await), ..Media::default() };
     // Snapshots are uploaded in parts, unlike the log.
     let raft = RaftTuning { snapshot_entries: 10, keep_entries: 5, ..Options::default().raft };

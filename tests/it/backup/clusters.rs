@@ -14,7 +14,7 @@ async fn a_cluster_that_lost_all_disks_waits_and_is_restored_as_another_one() {
     let place = tempfile::tempdir().expect("a folder");
     let dir = place.path().join("backups");
     fs::create_dir(&dir).expect("it is new");
-    let backup = Backup { dir: Some(dir.clone()), ship_seconds: 1, keep: 1, ..Backup::default() };
+    let backup = Backup { dir: Some(dir.clone()), ship_interval_s: 1, keep: 1, ..Backup::default() };
     let mut cluster = Cluster::start(Options { backup, takes_payments: false, ..Options::default() }).expect("the cluster starts");
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(3)).await;
     shop::buy(&cluster.client(1, Role::Customer), &event, 0).await;

@@ -155,7 +155,7 @@ impl Drill {
         let (dir, key) = (place.join("backups"), place.join("key"));
         std::fs::create_dir(&dir).expect("it is new");
         std::fs::write(&key, "5a".repeat(32)).expect("it is written");
-        let backup = Backup { dir: Some(dir.clone()), key_file: Some(key.clone()), ship_seconds: 1, ..Backup::default() };
+        let backup = Backup { dir: Some(dir.clone()), key_file: Some(key.clone()), ship_interval_s: 1, ..Backup::default() };
         let cluster = Cluster::start(Options { backup, ..Options::default() }).expect("the cluster starts");
         let coordinator = cluster.client(1, Role::Coordinator);
         let event = shop::put_on_sale(&coordinator, &Terms::free(8).priced(2_500)).await;

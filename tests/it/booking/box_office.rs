@@ -131,7 +131,7 @@ async fn a_steward_without_an_account_admits_by_name_and_undoes_a_scan() {
         steward.post("/scan", &json!({field: value, "event": event, "gate": "North", "nonce": new_key()})).await.status
     };
     assert_eq!([scan("ticket", &listed["id"]).await, scan("code", &code).await], [200, 409]);
-    assert_eq!(steward.get(&door_list).await.expect(200)["data"][0]["last_scan"]["by_hand"], true);
+    assert_eq!(steward.get(&door_list).await.expect(200)["data"][0]["last_scan"]["manual"], true);
     let undo = steward.post(&format!("/event/{event}/scan/undo"), &json!({"ticket": listed["id"], "gate": "North"})).await;
     assert_eq!([undo.status, scan("code", &code).await], [204, 200]);
     assert_eq!(audited(&event, listed["id"].as_str().expect("an id")).await, ["scan_undone North"]);

@@ -65,7 +65,7 @@ async fn an_exhausted_tier_raises_the_price_for_everybody() {
     assert_eq!((&map["prices"][0]["price"]["amount"], &map["prices"][0]["version"]), (&json!(1500), &json!(1)));
     let page = bob.get(&format!("/event/{event}?consistency=linearizable")).await.expect(200);
     assert_eq!(
-        (&page["prices"][0]["amount"], &page["moving_prices"], &page["sale"]["from_price"]["amount"]),
+        (&page["prices"][0]["amount"], &page["dynamic_pricing"], &page["sale"]["from_price"]["amount"]),
         (&json!(1500), &json!(true), &json!(1500))
     );
     let history = bob.get(&format!("/event/{event}/price/history?consistency=linearizable")).await.expect(200);
@@ -166,8 +166,8 @@ async fn a_policy_can_change_only_within_its_bounds() {
     );
     let other = cluster().client(1, Role::Coordinator);
     let _ = change(&other, &event, demand(1200, 1400)).await.problem(404, "not_found");
-    let course = json!([{"at": "2031-01-01T00:00:00Z", "sold": 0}, {"at": "2031-01-02T00:00:00Z", "sold": 6}]);
-    let preview = staff.post(&format!("/event/{event}/price/preview"), &json!({"level": 0, "course": course})).await.expect(200);
+    let sales = json!([{"at": "2031-01-01T00:00:00Z", "sold": 0}, {"at": "2031-01-02T00:00:00Z", "sold": 6}]);
+    let preview = staff.post(&format!("/event/{event}/price/preview"), &json!({"level": 0, "sales": sales})).await.expect(200);
     assert_eq!((&preview["sold"], &preview["policy"]["type"]), (&json!(6), &json!("demand")));
 }
 

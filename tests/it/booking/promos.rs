@@ -138,7 +138,7 @@ async fn the_limit_per_user_includes_holds_and_orders() {
     let _ = shop::buy(&somebody, &event, 0).await;
     let _ = shop::hold(&somebody, &event, &[1]).await.expect(201);
     let over = shop::hold(&somebody, &event, &[2, 3]).await.problem(409, "limit_reached");
-    assert_eq!((&over["limit"], &over["have"]), (&json!(3), &json!(2)));
+    assert_eq!((&over["limit"], &over["current"]), (&json!(3), &json!(2)));
     let _ = shop::hold(&somebody, &event, &[2]).await.expect(201);
     let best = json!({"best": {"quantity": 1}});
     let _ = somebody.post(&format!("/event/{event}/hold"), &best).await.problem(409, "limit_reached");

@@ -39,17 +39,17 @@ async fn sales_end_at_the_given_time_or_at_the_start() {
         (reply.status != 201 && reply.body["code"] != "seat_unavailable").then_some(reply)
     })
     .await;
-    let _ = refused.problem(409, "sale_not_on");
+    let _ = refused.problem(409, "sale_not_open");
     assert_eq!(state(&event).await, "closed");
     // An existing hold can be paid, but not extended.
     let path = format!("/event/{event}/hold/{}", shop::id(&early));
-    let _ = first.post(&format!("{path}/extend"), &json!({})).await.problem(409, "sale_not_on");
+    let _ = first.post(&format!("{path}/extend"), &json!({})).await.problem(409, "sale_not_open");
     assert!(matches!(shop::pay(&first, &event, &shop::id(&early)).await.status, 200 | 201));
 
     let event = shop::put_on_sale(&staff, &Terms::free(2)).await;
     let _ = staff.post(&format!("/event/{event}/postpone"), &json!({"starts_at": at_second(5)})).await.expect(200);
     shop::eventually("the start, which ends the sale", TIMEOUT, async || (state(&event).await == "closed").then_some(())).await;
-    let _ = shop::hold(&buyer(2), &event, &[0]).await.problem(409, "sale_not_on");
+    let _ = shop::hold(&buyer(2), &event, &[0]).await.problem(409, "sale_not_open");
     // Past events are neither listed nor found, unless the query asks for them.
     let listed = async |query: &str| {
         let page = cluster().anonymous_client(1).get(&format!("/event?limit=100&{query}")).await.expect(200);
@@ -66,14 +66,14 @@ async fn a_scheduled_sale_can_be_opened_manually() {
     assert_eq!(never["errors"][0]["pointer"], "/on_sale_at");
     let event = shop::id(&create(&staff, json!({"on_sale_at": at_second(86_400)})).await.expect(201));
     assert_eq!(state(&event).await, "scheduled");
-    let _ = shop::hold(&buyer(1), &event, &[0]).await.problem(409, "sale_not_on");
+    let _ = shop::hold(&buyer(1), &event, &[0]).await.problem(409, "sale_not_open");
     let opened = staff.post(&format!("/event/{event}/open"), &json!({})).await;
     assert_eq!(opened.status, 200, "{}", opened.text);
     assert_eq!(state(&event).await, "on_sale");
     let _ = shop::hold(&buyer(1), &event, &[0]).await.expect(201);
 
     let event = shop::id(&create(&staff, json!({"open_sale": false})).await.expect(201));
-    let _ = shop::hold(&buyer(2), &event, &[0]).await.problem(409, "sale_not_on");
+    let _ = shop::hold(&buyer(2), &event, &[0]).await.problem(409, "sale_not_open");
     let _ = staff.post(&format!("/event/{event}/open"), &json!({})).await.expect(200);
     let _ = shop::hold(&buyer(2), &event, &[0]).await.expect(201);
 }

@@ -124,7 +124,7 @@ async fn a_price_is_corrected_and_holds_keep_theirs() {
     assert!(verified.status.success(), "{verified:?}");
 
     let _ = staff.post(&format!("/event/{event}/close"), &json!({})).await.expect(200);
-    let _ = shop::hold(&late, &event, &[2]).await.problem(409, "sale_not_on");
+    let _ = shop::hold(&late, &event, &[2]).await.problem(409, "sale_not_open");
     let _ = staff.post(&format!("/event/{event}/open"), &json!({})).await.expect(200);
     assert_eq!(shop::hold(&late, &event, &[2]).await.expect(201)["total"]["amount"], 2900);
 }
@@ -134,7 +134,7 @@ async fn terms_and_capacity_are_corrected_after_publishing_and_refunds_only_impr
     let (staff, fan) = (coordinator(), buyer(2));
     let more = json!({"per_user_limit": 1, "on_sale_at": in_hours(72), "refunds": {"who": "buyer"}});
     let event = id(&staff.post("/event", &club(more)).await.expect(201));
-    let _ = hold_places(&fan, &event, 1).await.problem(409, "sale_not_on");
+    let _ = hold_places(&fan, &event, 1).await.problem(409, "sale_not_open");
     let _ = change(&staff, &event, json!({"on_sale_at": null, "per_user_limit": 4, "refunds": {"keep_bps": 2000}})).await.expect(200);
     let hold = id(&hold_places(&fan, &event, 4).await.expect(201));
     let order = id(&shop::pay(&fan, &event, &hold).await.expect(200));

@@ -61,7 +61,7 @@ async fn seats_cannot_be_held_before_the_sale_opens() {
     let terms = Terms { more: json!({"on_sale_at": "2030-01-01T10:00:00Z"}), ..Terms::free(2) };
     let event = shop::put_on_sale(&coordinator(), &terms).await;
     let refused = shop::hold(&buyer(1), &event, &[0]).await;
-    assert_eq!((refused.status, refused.body["code"].as_str()), (409, Some("sale_not_on")), "{}", refused.text);
+    assert_eq!((refused.status, refused.body["code"].as_str()), (409, Some("sale_not_open")), "{}", refused.text);
 }
 
 #[tokio::test]
@@ -71,7 +71,7 @@ async fn an_event_has_details_for_its_page() {
     let more = json!({"organiser": organiser, "palette": "petrol", "min_age": 16, "on_sale_at": "2030-01-01T10:00:00Z"});
     let venue = shop::build_venue(&staff, 2).await;
     let created = staff.post("/event", &shop::event_body(&venue, &Terms { more, ..Terms::free(2) })).await.expect(201);
-    assert_eq!((&created["colors"]["ground"], &created["min_age"]), (&json!("#0b3c49"), &json!(16)));
+    assert_eq!((&created["colors"]["background"], &created["min_age"]), (&json!("#0b3c49"), &json!(16)));
     let open = shop::id(&staff.post("/event", &shop::event_body(&venue, &Terms::free(2))).await.expect(201));
     let soon = staff.get(&format!("/event?venue={venue}&sale_soon=true&consistency=linearizable")).await.expect(200);
     assert_eq!(soon["data"].as_array().expect("a list").iter().map(shop::id).collect::<Vec<_>>(), [shop::id(&created)], "not {open}");

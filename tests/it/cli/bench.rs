@@ -65,7 +65,21 @@ fn an_overload_is_measured() {
 fn pages_are_read_beside_a_bare_handler() {
     let _permit = permit(Load::Heavy);
     let output = Command::new(binary::boxoffice())
-        .args(["bench", "read", "--seats", "500", "--clients", "4", "--rounds", "3", "--millis", "200", "--output", "json", "--config"])
+        .args([
+            "bench",
+            "read",
+            "--seats",
+            "500",
+            "--clients",
+            "4",
+            "--rounds",
+            "3",
+            "--duration-ms",
+            "200",
+            "--output",
+            "json",
+            "--config",
+        ])
         .arg(cluster().config(1))
         .output()
         .expect("the command runs");

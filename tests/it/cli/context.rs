@@ -20,8 +20,9 @@ fn a_command_connects_to_the_selected_context() {
     let urls = format!("{},{}", cluster().url(1), cluster().url(2));
     caller.ok(&["context", "set", "arena", "--endpoint", &urls, "--token-file", &place("token")]);
     let listed = caller.json(&["context", "list"]);
-    let used =
-        |name: &str| listed["data"].as_array().expect("a list").iter().find(|line| line["name"] == name).expect("a line")["used"].clone();
+    let used = |name: &str| {
+        listed["data"].as_array().expect("a list").iter().find(|line| line["name"] == name).expect("a line")["current"].clone()
+    };
     assert_eq!((used("gone"), used("arena")), (json!(true), json!(false)));
 
     // Selected by option, by environment variable, and as the current context. `log show` needs the token.
@@ -44,5 +45,5 @@ fn a_command_connects_to_the_selected_context() {
     caller.refused(1, &["context", "set", "hall", "--endpoint", "http://127.0.0.1:1", "--token-file", &place("none")]);
     caller.ok(&["context", "remove", "arena"]);
     let left = caller.json(&["context", "list"]);
-    assert_eq!((left["data"].as_array().map(Vec::len), &left["data"][0]["used"]), (Some(1), &json!(false)));
+    assert_eq!((left["data"].as_array().map(Vec::len), &left["data"][0]["current"]), (Some(1), &json!(false)));
 }

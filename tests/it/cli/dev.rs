@@ -80,7 +80,8 @@ fn data_in_another_format_is_refused_before_anything_is_written() {
     let identity = b"\xaa\x99\x00\x8e\x0a\x03dev\x10\x01\x18\x01\x21\xbb\x8d\x07\xe0\x70\x4f\xf4\xd4\
                      \x29\x30\xed\x93\x66\x57\x88\xee\xe8\x38\x02";
     std::fs::write(node.join("identity"), identity).expect("a file");
-    let output = Command::new(binary::boxoffice()).args(["dev", "--port", "0", "--data"]).arg(folder.path()).output().expect("dev runs");
+    let output =
+        Command::new(binary::boxoffice()).args(["dev", "--port", "0", "--data-dir"]).arg(folder.path()).output().expect("dev runs");
     let errors = String::from_utf8_lossy(&output.stderr);
     assert!(!output.status.success() && errors.contains("has format 2") && errors.contains("--fresh"), "{errors}");
     let files = |folder: &Path| std::fs::read_dir(folder).expect("a folder").count();
@@ -119,7 +120,7 @@ async fn dev_puts_events_on_sale_and_finds_its_data_again() {
     walk_through(dev.web(), folder.path());
     let listed = Client::at(dev.web()).get("/event?limit=100").await.expect(200);
     let has = |pointer: &str| listed["data"].as_array().expect("a list").iter().any(|event| event.pointer(pointer) == Some(&true.into()));
-    assert!(has("/sale/queue") && has("/moving_prices"), "{listed}");
+    assert!(has("/sale/queue") && has("/dynamic_pricing"), "{listed}");
     let key = std::fs::read_to_string(dev.ready["provider"]["key_file"].as_str().expect("a file")).expect("the provider's key");
     let provider = Client::at(dev.ready["provider"]["url"].as_str().expect("an address")).with_token(key.trim());
     let books = provider.get("/sandbox/ledger").await;

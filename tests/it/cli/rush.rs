@@ -1,4 +1,4 @@
-//! `boxoffice rush --own`: a whole on-sale on nodes that the command starts itself. Its own checks decide whether it succeeded.
+//! `boxoffice rush --local`: a whole on-sale on nodes that the command starts itself. Its own checks decide whether it succeeded.
 
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -53,7 +53,7 @@ fn rush(folder: &Path, arguments: &[&str]) -> Value {
     let _ports = PORTS.lock().unwrap_or_else(PoisonError::into_inner);
     let mut command = Command::new(binary::boxoffice());
     command.args(["rush", "--output", "json"]).args(arguments);
-    command.arg("--own").arg(folder.join("nodes")).env_remove("BOXOFFICE_CONFIG");
+    command.arg("--local").arg(folder.join("nodes")).env_remove("BOXOFFICE_CONFIG");
     command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let output = process::spawn(command).and_then(std::process::Child::wait_with_output).expect("the command runs");
     let text = String::from_utf8_lossy(&output.stdout);

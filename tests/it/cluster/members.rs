@@ -60,17 +60,18 @@ async fn joins(cluster: &mut Cluster, event: &str) {
     let other = cluster.config(4).with_file_name("other.toml").display().to_string();
     fs::write(&other, text).expect("written");
     let (code, text) = complaint(cluster, &["cluster", "join", "--config", &other, "--token-file", &token]);
-    assert!(code == 4 && text.contains("link_over"), "{code}: {text}");
+    assert!(code == 4 && text.contains("link_expired"), "{code}: {text}");
     assert!(!cluster.config(4).with_file_name("other").exists(), "nothing was written");
 
     is(cluster, 1, 4, "active").await;
     cluster.wait_ready().expect("all are ready");
     let _ = shop::buy(&cluster.client(4, Role::Customer), event, 1).await;
-    shop::eventually("node 4 to vote somewhere", SOON, async || (listed(cluster, 4, 4).await["votes"].as_u64()? > 0).then_some(())).await;
+    shop::eventually("node 4 to vote somewhere", SOON, async || (listed(cluster, 4, 4).await["voter_groups"].as_u64()? > 0).then_some(()))
+        .await;
     check::replicas_agree(cluster).await.expect("four equal replicas of each group");
     let status = cluster.json(&["cluster", "status", "-o", "json"]).expect("it prints");
     let nodes = status["nodes"].as_array().expect("nodes");
-    assert!(nodes.len() == 4 && nodes.iter().all(|node| node["answers"] == true && node["writable"] == true), "{status}");
+    assert!(nodes.len() == 4 && nodes.iter().all(|node| node["reachable"] == true && node["writable"] == true), "{status}");
 }
 
 /// Removes a node while it is dead. When it comes back, it learns about its removal and stays unready.
@@ -85,7 +86,7 @@ async fn a_dead_node_is_taken_out(cluster: &Cluster, event: &str) {
     let gone = cluster.json(&["cluster", "remove", "3", "--yes", "-o", "json"]).expect("it can be spared");
     assert_eq!(gone["state"], "removed");
     let left = listed(cluster, 2, 3).await;
-    assert_eq!((&left["votes"], &left["learns"]), (&0.into(), &0.into()), "{left}");
+    assert_eq!((&left["voter_groups"], &left["learner_groups"]), (&0.into(), &0.into()), "{left}");
     let _ = shop::buy(&cluster.client(2, Role::Customer), event, 2).await;
     check::replicas_of(cluster, [1, 2, 4]).await.expect("three equal replicas of each group");
 
@@ -128,11 +129,11 @@ async fn leaders_move(cluster: &Cluster) {
     let drained = cluster.json(&["cluster", "drain", "2", "--yes", "-o", "json"]).expect("it drains");
     assert_eq!(drained["state"], "draining");
     let now = listed(cluster, 1, 2).await;
-    assert_eq!((&now["votes"], &now["leads"], &now["learns"]), (&0.into(), &0.into(), &5.into()), "{now}");
+    assert_eq!((&now["voter_groups"], &now["leader_groups"], &now["learner_groups"]), (&0.into(), &0.into(), &5.into()), "{now}");
     let (_, why) = complaint(cluster, &["cluster", "transfer-leader", "--group", "1", "--to", "2"]);
     assert!(why.contains("is not a voter"), "{why}");
     cluster.json(&["cluster", "drain", "2", "--undo", "--yes", "-o", "json"]).expect("it takes part again");
-    shop::eventually("node 2 to vote everywhere", SOON, async || (listed(cluster, 1, 2).await["votes"] == 5).then_some(())).await;
+    shop::eventually("node 2 to vote everywhere", SOON, async || (listed(cluster, 1, 2).await["voter_groups"] == 5).then_some(())).await;
     let leads = async || {
         let _ = cluster.command(&["cluster", "transfer-leader", "--group", "1", "--to", "2"]);
         (cluster.leader(1).await.ok()? == 2).then_some(())
@@ -161,7 +162,7 @@ async fn nobody_goes_who_is_needed(cluster: &Cluster, event: &str) {
     assert!(matches!(early.status, 410 | 422), "{}", early.text);
     let over = Instant::now() + Duration::from_secs(2);
     shop::eventually("the token to end", SOON, async || (Instant::now() > over).then_some(())).await;
-    let _ = anyone.post("/cluster/join", &join).await.problem(410, "link_over");
+    let _ = anyone.post("/cluster/join", &join).await.problem(410, "link_expired");
 }
 
 /// `init` writes a cluster that can be started without changes, and never overwrites files.

@@ -42,9 +42,9 @@ async fn metrics_reflect_the_activity() {
         .await;
     }
     let now = scrape(2).await;
-    let refused = "boxoffice_http_problems_total{code=\"seat_unavailable\"}";
+    let refused = "boxoffice_http_errors_total{code=\"seat_unavailable\"}";
     assert!(now[refused] > before[1].get(refused).copied().unwrap_or(0.0));
-    for name in ["boxoffice_log_fsync_seconds_count", "boxoffice_apply_seconds_count", "boxoffice_process_cpu_seconds"] {
+    for name in ["boxoffice_log_fsync_seconds_count", "boxoffice_apply_seconds_count", "boxoffice_process_cpu_seconds_total"] {
         assert!(now[name] > 0.0, "{name}");
     }
     let groups = now.keys().filter(|name| name.starts_with("boxoffice_group_has_leader{")).count();

@@ -136,7 +136,7 @@ async fn a_buyer_uses_https_while_certificates_are_replaced() {
     }
     for node in 1..=3 {
         for of in ["peers", "clients"] {
-            let left = format!("boxoffice_certificate_seconds_left{{of=\"{of}\"}}");
+            let left = format!("boxoffice_certificate_remaining_seconds{{listener=\"{of}\"}}");
             let taken = async || (metric(&cluster, node, &left).await < 21.0 * 86_400.0).then_some(());
             shop::eventually("the new certificate", TIMEOUT, taken).await;
         }

@@ -44,8 +44,8 @@ impl Script<'_, '_> {
         let change = json!({"level": 0, "policy": {"type": "fixed"}, "reason": "The rest stays at this price."});
         self.call(&staff, "changePrice", &path, change).await;
         self.call(&visitor, "listPriceChanges", &path, Value::Null).await;
-        let course = json!([{"at": "2031-03-01T10:00:00Z", "sold": 0}, {"at": "2031-03-02T10:00:00Z", "sold": 20}]);
-        self.call(&staff, "previewPrices", &path, json!({"level": 0, "course": course})).await;
+        let sales = json!([{"at": "2031-03-01T10:00:00Z", "sold": 0}, {"at": "2031-03-02T10:00:00Z", "sold": 20}]);
+        self.call(&staff, "previewPrices", &path, json!({"level": 0, "sales": sales})).await;
         self.call(&visitor, "getSeats", &path, Value::Null).await;
     }
 
@@ -57,7 +57,7 @@ impl Script<'_, '_> {
         let mistyped = self.call(&visitor, "openGuest", &[], json!({"email": new_email("guss")})).await;
         let guest = as_person(&visitor, &mistyped);
         self.order(&guest, &event).await;
-        self.call(&guest, "askEmailChange", &[], json!({"email": new_email("guest")})).await;
+        self.call(&guest, "requestEmailChange", &[], json!({"email": new_email("guest")})).await;
         self.call(&visitor, "openGuestLink", &[], json!({"token": link})).await;
         self.call(&visitor, "claimGuest", &[], json!({"token": link, "password": PASSWORD})).await;
         let (email, owner) = self.account("owner").await;

@@ -23,7 +23,7 @@ impl Script<'_, '_> {
         let group = trail["groups"][0].to_string();
         self.call(&operator, "getAudit", &[("group", &group), ("limit", "1")], Value::Null).await;
         self.call(&operator, "getDigest", &[("group", "0")], Value::Null).await;
-        let asked = self.call(&operator, "askBackup", &[], Value::Null).await;
+        let asked = self.call(&operator, "requestBackup", &[], Value::Null).await;
         self.call(&operator, "getBackups", &[], Value::Null).await;
         self.call(&operator, "getBackup", &[("id", asked["id"].as_str().expect("an id"))], Value::Null).await;
         for group in ["0", "1"] {
@@ -52,10 +52,10 @@ impl Script<'_, '_> {
         let session = self.call(&ada, "changePassword", &[], change).await;
         let ada = as_person(&self.visitor, &session);
         let next = new_email("ada-moved");
-        self.call(&ada, "askEmailChange", &[], json!({"email": next, "password": OTHER_PASSWORD})).await;
+        self.call(&ada, "requestEmailChange", &[], json!({"email": next, "password": OTHER_PASSWORD})).await;
         let mailed = link(self.cluster, &next, "email").await;
         let account = self.call(&ada, "changeEmail", &[], json!({"token": mailed})).await;
-        self.call(&visitor, "askPasswordReset", &[], json!({"email": next})).await;
+        self.call(&visitor, "requestPasswordReset", &[], json!({"email": next})).await;
         let mailed = shop::eventually("the link to reset", timeout, async || token(&cluster.email_to(&next).await.ok()?, "reset")).await;
         self.call(&visitor, "resetPassword", &[], json!({"token": mailed, "password": PASSWORD})).await;
         let session = self.call(&visitor, "logIn", &[], json!({"email": next, "password": PASSWORD})).await;

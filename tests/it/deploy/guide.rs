@@ -27,7 +27,7 @@ fn commands() -> Vec<String> {
 
 /// The guide's `cluster init`, for this machine.
 fn local_init(init: &str, nodes: &[String], [public, smtp, provider, s3]: [&str; 4]) -> String {
-    let mut init = replace(init, "--at /etc/boxoffice --data /var/lib/boxoffice", "");
+    let mut init = replace(init, "--config-dir /etc/boxoffice --data-dir /var/lib/boxoffice", "");
     for ((number, http), peer) in (1..).zip(nodes).zip(free_ports(3).expect("ports")) {
         init = replace(&init, &format!("--node 10.0.0.{number}"), &format!("--node 127.0.0.1:{peer},http://{http}"));
     }

@@ -110,7 +110,7 @@ async fn webhooks_of_the_provider_need_a_valid_signature() {
 /// 15: seats that are held and released repeatedly.
 #[tokio::test]
 async fn repeated_unpaid_holds_cause_a_waiting_time() {
-    let terms = Terms { more: json!({"lapses_max": 2}), ..Terms::free(6) };
+    let terms = Terms { more: json!({"abandoned_holds_max": 2}), ..Terms::free(6) };
     let event = shop::put_on_sale(&coordinator(), &terms).await;
     let hoarder = buyer(1);
     for seat in [0, 1] {

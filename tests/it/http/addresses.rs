@@ -103,7 +103,7 @@ async fn idle_connections_leave_room_for_everybody_else() {
 /// An account with an unconfirmed e-mail address has the same limits as a guest.
 #[tokio::test]
 async fn unconfirmed_accounts_of_one_address_cannot_hold_all_seats() {
-    let cluster = start(Limits { proxies: vec!["127.0.0.0/8".into()], log_ins_per_minute: 10_000, ..Limits::default() });
+    let cluster = start(Limits { proxies: vec!["127.0.0.0/8".into()], logins_per_minute: 10_000, ..Limits::default() });
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms { per_user_limit: 8, ..Terms::free(200) }).await;
     let visitor = cluster.anonymous_client(1);
     let mut refused = None;
@@ -128,7 +128,7 @@ async fn unconfirmed_accounts_of_one_address_cannot_hold_all_seats() {
 
 #[tokio::test]
 async fn guests_of_one_address_do_not_hold_the_whole_house() {
-    let cluster = start(Limits { proxies: vec!["127.0.0.0/8".into()], log_ins_per_minute: 10_000, ..Limits::default() });
+    let cluster = start(Limits { proxies: vec!["127.0.0.0/8".into()], logins_per_minute: 10_000, ..Limits::default() });
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms { per_user_limit: 4, ..Terms::free(200) }).await;
     let visitor = cluster.anonymous_client(1);
     let hold = async |from: &str, first: u32| {

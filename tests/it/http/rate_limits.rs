@@ -63,7 +63,7 @@ async fn trusted_addresses_have_no_limit_but_accounts_do() {
 
 #[tokio::test]
 async fn guessing_passwords_is_slow() {
-    let cluster = start(Limits { log_ins_per_minute: 5, ..Limits::default() });
+    let cluster = start(Limits { logins_per_minute: 5, ..Limits::default() });
     let client = Client::at(&cluster.url(1));
     let (since, mut refused) = (Instant::now(), 0);
     for guess in 0..20 {
@@ -106,7 +106,7 @@ async fn a_browser_is_a_known_device_after_registration_or_log_in() {
 /// A stolen device cookie has its own limit, independent of the IP address.
 #[tokio::test]
 async fn a_known_device_has_its_own_limit_of_guesses() {
-    let cluster = start(Limits { log_ins_per_minute: 5, ..Limits::default() });
+    let cluster = start(Limits { logins_per_minute: 5, ..Limits::default() });
     let client = Client::at(&cluster.url(1));
     let ada = people::register(&client, "ada").await;
     let session = people::log_in(&client, &ada.email, PASSWORD).await;

@@ -36,7 +36,7 @@ async fn only_people_who_entered_can_hold_seats() {
     let queue = Queue::open(&staff, 4, || at_second(3600)).await;
     let fan = queue.person(buyer(1), "ann").await;
     let _ = shop::hold(&fan.client, &queue.event, &[0]).await.problem(403, "admission_required");
-    assert_eq!(fan.enter().await.problem(409, "join_again")["retryable"], false);
+    assert_eq!(fan.enter().await.problem(409, "not_in_queue")["retryable"], false);
     let place = fan.join().await;
     assert_eq!((&place["number"], &place["early"]), (&json!(0), &json!(true)));
     for node in &nodes {

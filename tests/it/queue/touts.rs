@@ -18,7 +18,7 @@ use crate::tickets::scan::at_second;
 /// A node behind a proxy, so that clients can have any address.
 fn cluster() -> &'static Cluster {
     static CLUSTER: OnceLock<Cluster> = OnceLock::new();
-    let limits = Limits { proxies: vec!["127.0.0.0/8".into()], log_ins_per_minute: 10_000, ..Limits::default() };
+    let limits = Limits { proxies: vec!["127.0.0.0/8".into()], logins_per_minute: 10_000, ..Limits::default() };
     CLUSTER.get_or_init(|| Cluster::start(Options { nodes: 1, limits, is_shared: true, ..Options::default() }).expect("the node starts"))
 }
 
@@ -77,7 +77,7 @@ async fn the_limit_counts_per_person_across_accounts_and_entries() {
         buy(&queue, &person, &join_and_enter(&person).await, &seats(first, 3)).await;
         let again = person.with(guest(home, &email.replace('@', "+2@")).await);
         let refused = again.hold(&join_and_enter(&again).await, &seats(first + 3, 2)).await.problem(409, "limit_reached");
-        assert_eq!((&refused["limit"], &refused["have"]), (&json!(4), &json!(3)));
+        assert_eq!((&refused["limit"], &refused["current"]), (&json!(4), &json!(3)));
         // They go on with another device, and get the seat that is left for them.
         let device = person.with(guest("203.0.1.1", &email.replace('@', "+3@")).await);
         buy(&queue, &device, &device.enter_in_turn().await, &seats(first + 3, 1)).await;
@@ -132,7 +132,7 @@ async fn one_network_does_not_freeze_the_admission_and_staff_void_its_places() {
     let _ = staff().post(&path, &body).await.problem(404, "not_found");
     let _ = staff.post(&path, &json!({"people": ["0".repeat(32)], "reason": "Typo."})).await.problem(422, "validation_failed");
     let _ = staff.post(&path, &body).await.expect(204);
-    let _ = bots[0].enter().await.problem(409, "join_again");
+    let _ = bots[0].enter().await.problem(409, "not_in_queue");
     let _ = fans[0].hold(&fans[0].enter_in_turn().await, &[0, 1, 2, 3]).await.expect(201);
     let record = buyer().get(&format!("{}/entry", queue.path())).await.expect(200);
     let voided = record["data"].as_array().expect("a list").iter().filter(|entry| entry["void"] == true);

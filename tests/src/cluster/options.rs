@@ -31,7 +31,7 @@ pub struct Options {
     /// Whether the nodes use the sandbox provider. It runs in any case.
     pub takes_payments: bool,
     /// How long buyers may take at their bank, in seconds; `None` = the default.
-    pub bank_time_s: Option<u64>,
+    pub authentication_timeout_s: Option<u64>,
     /// The mail server. Without one, e-mails are stored in the cluster's folder.
     pub smtp: Option<String>,
     /// Where images are stored and served.
@@ -78,7 +78,7 @@ impl Default for Options {
             single_organiser: false,
             changes: Changes::default(),
             takes_payments: true,
-            bank_time_s: None,
+            authentication_timeout_s: None,
             smtp: None,
             media: Media::default(),
             backup: Backup { enabled: false, ..Backup::default() },

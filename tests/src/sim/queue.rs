@@ -69,7 +69,7 @@ impl People {
     async fn enter(&mut self, world: &World, rng: &Rng) {
         let Some(person) = self.inside.or_else(|| rng.pick(&self.waiting)) else { return };
         match self.queue.enter(world, rng, person, self.user).await {
-            Some(Err(Failure::Rejected(Rejection::QueueRefused { reason: QueueReason::JoinAgain }, _))) => {
+            Some(Err(Failure::Rejected(Rejection::QueueRefused { reason: QueueReason::NotInQueue }, _))) => {
                 self.inside = None;
                 self.waiting.retain(|waiting| *waiting != person);
             }

@@ -167,7 +167,7 @@ pub fn input(event: Event) -> EventInput {
 fn event(venue: VenueId, plan: PlanHash, price: u64) -> Event {
     let terms = SaleTerms {
         per_user_limit: 0,
-        lapses_max: 0,
+        abandoned_holds_max: 0,
         hold_ttl: Millis(TTL_US / 1000),
         refunds: RefundPolicy { who: RefundWho::Buyer, ..RefundPolicy::default() },
         // An event is over as soon as it starts.

@@ -43,7 +43,7 @@ pub struct Visitor {
     /// Its address, at most 64 bytes.
     pub address: String,
     /// Its user agent, at most 160 bytes.
-    pub agent: String,
+    pub user_agent: String,
     /// Its device credential, from an earlier login with the password.
     pub device: Option<String>,
 }
@@ -69,7 +69,7 @@ pub struct SessionView {
     pub last_used_at: Rfc3339,
     pub expires_at: Rfc3339,
     pub address: String,
-    pub agent: String,
+    pub user_agent: String,
     // Whether this session sent the request.
     pub current: bool,
 }

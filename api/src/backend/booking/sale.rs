@@ -112,5 +112,5 @@ pub struct SaleView {
     /// The present price of each level, in minor units; empty if the event is archived.
     pub prices: Vec<u64>,
     /// Whether a price can change by itself.
-    pub has_moving_prices: bool,
+    pub has_dynamic_pricing: bool,
 }

@@ -15,7 +15,7 @@ use crate::backend::{SaleRound, SaleStage};
 
 // Seat counts of one section or area. Pinned seats count as held.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[schemars(rename = "Count")]
+#[schemars(rename = "SectionCount")]
 pub struct SectionCount {
     pub section: String,
     pub available: u32,

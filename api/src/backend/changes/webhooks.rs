@@ -62,7 +62,7 @@ pub enum Replay {
 /// The result of a test or a replay.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(tag = "object", rename = "replay")]
-#[schemars(rename = "Replayed", transform = object("replay"))]
+#[schemars(rename = "WebhookReplay", transform = object("replay"))]
 pub struct Replayed {
     /// Whether the message was accepted. Missing if messages will be sent later.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -74,11 +74,11 @@ impl GroupCheck {
 #[schemars(rename = "Command")]
 pub struct CommandView {
     pub name: String,
-    pub about: Vec<About>,
+    pub about: Vec<CommandDetail>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
-pub struct About {
+pub struct CommandDetail {
     pub name: &'static str,
     pub value: String,
 }
@@ -86,7 +86,7 @@ pub struct About {
 /// An entry of a group's log.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(tag = "object", rename = "entry")]
-#[schemars(rename = "Entry2", transform = object("entry"))]
+#[schemars(rename = "LogEntry", transform = object("entry"))]
 pub struct EntryView {
     pub index: u64,
     pub term: u64,

@@ -94,11 +94,11 @@ pub struct MemberView {
     /// Whether the answering node has heard from this node recently.
     pub reachable: bool,
     /// Number of groups that it leads.
-    pub leads: u32,
+    pub leader_groups: u32,
     /// Number of groups in which it votes.
-    pub votes: u32,
+    pub voter_groups: u32,
     /// Number of groups in which it is a learner.
-    pub learns: u32,
+    pub learner_groups: u32,
     /// Progress of an unfinished change of its membership. Only the leader of the catalog knows this.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,

@@ -15,6 +15,8 @@ pub struct Measure {
 pub enum Values {
     /// Only increases, from the start of the process. `_total` is appended to its name.
     Counter(Vec<Sample<u64>>),
+    /// A counter with a fraction, such as of seconds.
+    FloatCounter(f64),
     /// Increases and decreases.
     Gauge(Vec<Sample<f64>>),
     /// Durations in buckets.

@@ -43,7 +43,7 @@ impl Progress {
 pub struct AttemptView {
     pub id: Text<AttemptId>,
     pub state: Named<AttemptState>,
-    pub begun_at: Rfc3339,
+    pub started_at: Rfc3339,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub decided_at: Option<Rfc3339>,
     #[serde(skip_serializing_if = "Option::is_none")]

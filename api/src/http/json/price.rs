@@ -89,7 +89,7 @@ pub struct PriceChangeOut {
     #[schemars(with = "Named<PriceCause>")]
     cause: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
-    inputs: Option<InputsOut>,
+    inputs: Option<PriceInputsOut>,
     /// Index of the new tier, from 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     tier: Option<u16>,
@@ -109,7 +109,7 @@ pub struct PriceChangeOut {
 
 /// The inputs of a price step.
 #[derive(Serialize, JsonSchema)]
-struct InputsOut {
+struct PriceInputsOut {
     /// Number of all places: free, held and sold.
     capacity: u32,
     sold: u32,
@@ -120,7 +120,7 @@ struct InputsOut {
     /// Number of held places; at most two count for each account.
     held: u32,
     /// The smoothed number of held places at the previous step, in thousandths.
-    smooth_before: u64,
+    smoothed_held_before: u64,
     /// The resulting share, in parts per million.
     share_ppm: u64,
 }
@@ -145,13 +145,13 @@ impl PriceChangeOut {
         };
         match &change.cause {
             PriceCause::Demand(inputs) => {
-                out.inputs = Some(InputsOut {
+                out.inputs = Some(PriceInputsOut {
                     capacity: inputs.capacity,
                     sold: inputs.sold,
                     sold_before: inputs.sold_before,
                     since: Rfc3339(inputs.since),
                     held: inputs.held,
-                    smooth_before: inputs.smooth_before,
+                    smoothed_held_before: inputs.smoothed_held_before,
                     share_ppm: inputs.share(),
                 });
             }

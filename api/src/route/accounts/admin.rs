@@ -16,7 +16,7 @@ use crate::backend::{AuditPage, Context, Trail, WriteContext};
 use crate::endpoint::extract::{AnonymousWrite, Json, Linearizable, Number, Paging, Query, number};
 use crate::endpoint::response::{JsonResponse, JsonResult};
 use crate::endpoint::{ADMIN, NO_SCOPE, OPERATE, OPERATOR, PUBLIC, Routes};
-use crate::http::error::Code::{EmailTaken, LinkOver, NotFound, TooOften, TooSoon, WrongState};
+use crate::http::error::Code::{EmailTaken, LinkExpired, NotFound, QuotaExceeded, TooSoon, WrongState};
 use crate::http::error::HttpProblem;
 use crate::http::json;
 use crate::http::json::{LINE, ListOut, Named, Rfc3339, Text};
@@ -39,7 +39,7 @@ pub fn routes(routes: &mut Routes) {
         .request(json!({"token": "from-the-link", "email": "ada@example.com", "name": "Ada", "password": "correct horse battery"}))
         .response(201, "The account.")
         .written()
-        .problems(&[LinkOver, EmailTaken, WrongState]);
+        .problems(&[LinkExpired, EmailTaken, WrongState]);
     routes
         .post("/admin/key/rotate", ADMIN, NO_SCOPE, rotate_key)
         .summary("rotateSigningKey", "Rotate the signing key for access tokens")
@@ -49,7 +49,7 @@ pub fn routes(routes: &mut Routes) {
         )
         .response(200, "The new key.")
         .written()
-        .problems(&[WrongState, TooSoon, TooOften]);
+        .problems(&[WrongState, TooSoon, QuotaExceeded]);
     routes
         .get("/admin/audit", OPERATOR, OPERATE, audit)
         .summary("getAudit", "Read the audit trail of a group")

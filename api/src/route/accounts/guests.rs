@@ -15,7 +15,7 @@ use crate::endpoint::extract::{AnonymousWrite, ClientAddress, Json};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{NO_SCOPE, PUBLIC, Routes, USER};
 use crate::http::check::Check;
-use crate::http::error::Code::{EmailTaken, LinkOver, NotFound, WrongState};
+use crate::http::error::Code::{EmailTaken, LinkExpired, NotFound, WrongState};
 use crate::state::App;
 
 pub fn routes(routes: &mut Routes) {
@@ -38,7 +38,7 @@ pub fn routes(routes: &mut Routes) {
         .request(json!({"token": "from-the-link"}))
         .response(201, "The guest session.")
         .header("Set-Cookie", true)
-        .problems(&[LinkOver]);
+        .problems(&[LinkExpired]);
     routes
         .post("/user/guest/claim", PUBLIC, NO_SCOPE, claim)
         .login_limits()
@@ -49,7 +49,7 @@ pub fn routes(routes: &mut Routes) {
         .request(json!({"token": "from-the-link", "password": "correct horse battery"}))
         .response(204, "The account is created, and its guest sessions are ended.")
         .header("Boxoffice-Revision", true)
-        .problems(&[LinkOver, EmailTaken]);
+        .problems(&[LinkExpired, EmailTaken]);
     routes
         .post("/user/guest/hand-over", USER, NO_SCOPE, hand_over)
         .no_idempotency_key()
@@ -57,7 +57,7 @@ pub fn routes(routes: &mut Routes) {
         .description("The caller must have the guest's e-mail address. The request can be repeated.")
         .request(json!({"token": "from-the-link"}))
         .response(200, "The number of moved tickets.")
-        .problems(&[LinkOver, NotFound, WrongState]);
+        .problems(&[LinkExpired, NotFound, WrongState]);
 }
 
 async fn open(

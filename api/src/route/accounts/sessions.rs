@@ -214,9 +214,9 @@ pub fn set_cookie(app: &AppState, response: &mut HeaderMap, name: &str, path: &s
 pub fn visitor(from: IpAddr, request: &HeaderMap) -> Visitor {
     let mut address = from.to_canonical().to_string();
     address.truncate(boxoffice_ledger::accounts::ADDRESS_BYTES_MAX);
-    let agent = request.get(header::USER_AGENT).and_then(|value| value.to_str().ok()).unwrap_or_default();
-    let agent = agent.chars().filter(|letter| (' '..='~').contains(letter)).take(AGENT_BYTES_MAX).collect();
-    Visitor { address, agent, device: cookie(request, DEVICE_COOKIE).map(str::to_owned) }
+    let user_agent = request.get(header::USER_AGENT).and_then(|value| value.to_str().ok()).unwrap_or_default();
+    let user_agent = user_agent.chars().filter(|letter| (' '..='~').contains(letter)).take(AGENT_BYTES_MAX).collect();
+    Visitor { address, user_agent, device: cookie(request, DEVICE_COOKIE).map(str::to_owned) }
 }
 
 /// Body of `POST /session`.

@@ -19,7 +19,7 @@ use crate::endpoint::extract::{AnonymousWrite, ClientAddress, Json, Linearizable
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent, OneOf};
 use crate::endpoint::{ADMIN, GUEST, NO_SCOPE, OPTIONAL, PUBLIC, Routes, USER};
 use crate::http::check::{Check, email};
-use crate::http::error::Code::{BadCredentials, EmailTaken, LinkOver, NotFound, VersionMismatch, WrongState};
+use crate::http::error::Code::{BadCredentials, EmailTaken, LinkExpired, NotFound, VersionMismatch, WrongState};
 use crate::http::error::{Code, HttpProblem};
 use crate::http::headers;
 use crate::http::json::{LINE, Named, Text};
@@ -70,7 +70,7 @@ fn password_routes(routes: &mut Routes) {
         .post("/user/password/reset", PUBLIC, NO_SCOPE, request_reset)
         .no_idempotency_key()
         .login_limits()
-        .summary("askPasswordReset", "Request a password reset")
+        .summary("requestPasswordReset", "Request a password reset")
         .description(
             "Mails a link to set a new password. Guests get a link to their tickets instead. The response is the same whether or not the \
              account exists.",
@@ -84,7 +84,7 @@ fn password_routes(routes: &mut Routes) {
         .request(json!({"token": "from-the-link", "password": "staple battery horse"}))
         .response(204, "The password is changed, and all sessions are ended.")
         .header("Boxoffice-Revision", true)
-        .problems(&[LinkOver, VersionMismatch]);
+        .problems(&[LinkExpired, VersionMismatch]);
 }
 
 fn email_routes(routes: &mut Routes) {
@@ -92,7 +92,7 @@ fn email_routes(routes: &mut Routes) {
         .post("/user/email", GUEST, NO_SCOPE, request_email_change)
         .no_idempotency_key()
         .login_limits()
-        .summary("askEmailChange", "Request a change of the e-mail address")
+        .summary("requestEmailChange", "Request a change of the e-mail address")
         .description(
             "Mails a confirmation link to the new address. Send the current address to confirm that one. Guests have no password: they \
              can correct a mistyped address in the session that bought the tickets.",
@@ -112,7 +112,7 @@ fn email_routes(routes: &mut Routes) {
         )
         .request(json!({"token": "from-the-link"}))
         .response(200, "The account.")
-        .problems(&[LinkOver, EmailTaken, WrongState, NotFound]);
+        .problems(&[LinkExpired, EmailTaken, WrongState, NotFound]);
     routes
         .post("/user/email/undo", PUBLIC, NO_SCOPE, undo_email_change)
         .login_limits()
@@ -124,7 +124,7 @@ fn email_routes(routes: &mut Routes) {
         .request(json!({"token": "from-the-link", "password": "staple battery horse"}))
         .response(204, "The account has its old address and the new password.")
         .header("Boxoffice-Revision", true)
-        .problems(&[LinkOver]);
+        .problems(&[LinkExpired]);
 }
 
 async fn register(

@@ -105,12 +105,12 @@ struct AllocationOut<'a> {
     name: &'a str,
     seats: Vec<SeatOut<'a>>,
     seats_available: u32,
-    areas: Vec<KeptOut<'a>>,
+    areas: Vec<AllocatedAreaOut<'a>>,
 }
 
 /// Places of an area that are set aside for an allocation.
 #[derive(Serialize, JsonSchema)]
-struct KeptOut<'a> {
+struct AllocatedAreaOut<'a> {
     index: u16,
     #[serde(skip_serializing_if = "Option::is_none")]
     area: Option<&'a str>,
@@ -127,7 +127,11 @@ impl<'a> AllocationOut<'a> {
             name: &allocation.name,
             seats: allocation.seats.iter().map(|&seat| SeatOut::named(seat, layout.place(seat))).collect(),
             seats_available: allocation.free,
-            areas: allocation.areas.iter().map(|&(index, available)| KeptOut { index: index.0, area: area(index.0), available }).collect(),
+            areas: allocation
+                .areas
+                .iter()
+                .map(|&(index, available)| AllocatedAreaOut { index: index.0, area: area(index.0), available })
+                .collect(),
         }
     }
 }

@@ -24,8 +24,8 @@ use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent}
 use crate::endpoint::{BOOK, GUEST, Routes};
 use crate::http::check::Check;
 use crate::http::error::Code::{
-    AddressLimit, AdmissionRequired, HoldEnded, HoldExpired, LimitReached, NothingFits, OrphanSeats, PaymentInProgress, PriceChanged,
-    PromoRefused, Restoring, SaleNotOn, SaleRoundChanged, SeatUnavailable, SoldOut, TooOften, TooSoon, WrongState,
+    AddressLimit, AdmissionRequired, HoldEnded, HoldExpired, LimitReached, NoMatchingSeats, OrphanSeats, PaymentInProgress, PriceChanged,
+    PromoRefused, QuotaExceeded, Restoring, SaleNotOpen, SaleRoundChanged, SeatUnavailable, SoldOut, TooSoon, WrongState,
 };
 use crate::http::error::HttpProblem;
 use crate::http::json::{AreaRef, MoneyOut, Named, PlacesBody, Rfc3339, SeatRef, Text, TotalBody, money};
@@ -65,7 +65,7 @@ pub fn routes(routes: &mut Routes) {
         )
         .response(200, "The hold.")
         .written()
-        .problems(&[HoldExpired, HoldEnded, PaymentInProgress, TooOften, TooSoon, SaleNotOn, WrongState]);
+        .problems(&[HoldExpired, HoldEnded, PaymentInProgress, QuotaExceeded, TooSoon, SaleNotOpen, WrongState]);
 }
 
 fn create_route(routes: &mut Routes) {
@@ -85,13 +85,13 @@ fn create_route(routes: &mut Routes) {
         .problems(&[
             AdmissionRequired,
             SeatUnavailable,
-            NothingFits,
+            NoMatchingSeats,
             OrphanSeats,
             AddressLimit,
             LimitReached,
             PriceChanged,
             PromoRefused,
-            SaleNotOn,
+            SaleNotOpen,
             SoldOut,
             SaleRoundChanged,
             Restoring,

@@ -19,7 +19,7 @@ use crate::endpoint::extract::{Json, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
 use crate::http::check::Check;
-use crate::http::error::Code::{FieldFrozen, SaleMoveRefused};
+use crate::http::error::Code::{FieldFrozen, InvalidSaleTransition};
 use crate::http::error::HttpProblem;
 use crate::http::json::{AreaRef, MoneyOut, PricePolicyOut, Rfc3339, Text, money};
 use crate::state::App;
@@ -35,7 +35,7 @@ const BAND: u32 = 2_000;
 /// Default time between two price steps, in seconds.
 const INTERVAL_S: u64 = 300;
 /// Most points in a course of sales.
-const COURSE_MAX: usize = 1_000;
+const SALE_POINTS_MAX: usize = 1_000;
 
 pub fn routes(routes: &mut Routes) {
     routes
@@ -49,7 +49,7 @@ pub fn routes(routes: &mut Routes) {
         .request(json!({"level": 0, "price": 2500, "reason": "The price was entered wrongly."}))
         .response(200, "The prices.")
         .written()
-        .problems(&[FieldFrozen, SaleMoveRefused]);
+        .problems(&[FieldFrozen, InvalidSaleTransition]);
     routes
         .post("/event/{id}/price/preview", COORDINATOR, EVENTS, preview)
         .no_idempotency_key()
@@ -58,7 +58,7 @@ pub fn routes(routes: &mut Routes) {
             "Calculates prices for a given course of sales, with linear interpolation between its points. Works for drafts, too. \
              Changes nothing.",
         )
-        .request(json!({"level": 0, "course": [{"at": "2031-03-01T10:00:00Z", "sold": 0}, {"at": "2031-03-02T10:00:00Z", "sold": 50}]}))
+        .request(json!({"level": 0, "sales": [{"at": "2031-03-01T10:00:00Z", "sold": 0}, {"at": "2031-03-02T10:00:00Z", "sold": 50}]}))
         .response(200, "The simulated prices and revenue.")
         .read();
 }
@@ -97,7 +97,7 @@ async fn preview(
 ) -> JsonResult<PricePreviewOut> {
     let mut check = Check::default();
     let policy = body.policy.as_ref().map(|policy| policy.policy(&mut check, "/policy", None));
-    let course = course(&mut check, &body);
+    let sales = sales(&mut check, &body);
     check.done()?;
     let found = app.backend.managed_event(cx, caller, event).await?;
     let (terms, layout) = (&found.value.event.terms, app.offers.layout(&*app.backend, cx, found.value.event.plan).await?);
@@ -111,23 +111,23 @@ async fn preview(
         (terms.pricing.get(at).cloned().unwrap_or_default(), terms.prices.get(at).copied().unwrap_or(0), layout.plan().capacity_of(level))
     };
     let policy = policy.unwrap_or(current);
-    let simulation = simulate(&policy, price, capacity, &course, PREVIEW_STEPS_MAX);
+    let simulation = simulate(&policy, price, capacity, &sales, PREVIEW_STEPS_MAX);
     Ok(JsonResponse::read(&found, PricePreviewOut::new(level, &policy, &simulation, terms.currency)))
 }
 
-fn course(check: &mut Check, body: &PricePreviewBody) -> Vec<SalePoint> {
-    if body.course.is_empty() || body.course.len() > COURSE_MAX {
-        check.add_problem("/course", "wrong_length", format!("must contain 1 to {COURSE_MAX} points"));
+fn sales(check: &mut Check, body: &PricePreviewBody) -> Vec<SalePoint> {
+    if body.sales.is_empty() || body.sales.len() > SALE_POINTS_MAX {
+        check.add_problem("/sales", "wrong_length", format!("must contain 1 to {SALE_POINTS_MAX} points"));
     }
-    let mut course: Vec<SalePoint> = Vec::new();
-    for (place, point) in body.course.iter().take(COURSE_MAX).enumerate() {
-        let at = check.timestamp(&format!("/course/{place}/at"), &point.at);
-        if course.last().is_some_and(|last| last.at >= at) {
-            check.add_problem(format!("/course/{place}/at"), "invalid", "must be later than the previous point");
+    let mut sales: Vec<SalePoint> = Vec::new();
+    for (place, point) in body.sales.iter().take(SALE_POINTS_MAX).enumerate() {
+        let at = check.timestamp(&format!("/sales/{place}/at"), &point.at);
+        if sales.last().is_some_and(|last| last.at >= at) {
+            check.add_problem(format!("/sales/{place}/at"), "invalid", "must be later than the previous point");
         }
-        course.push(SalePoint { at, sold: point.sold, held: point.held.unwrap_or(0) });
+        sales.push(SalePoint { at, sold: point.sold, held: point.held.unwrap_or(0) });
     }
-    course
+    sales
 }
 
 /// Resolves a price level that is given by index or name.
@@ -225,14 +225,14 @@ struct PricePreviewBody {
     level: AreaRef,
     /// By default, the current policy of the level.
     policy: Option<PricePolicyBody>,
-    #[schemars(length(min = 1, max = COURSE_MAX))]
-    course: Vec<CourseBody>,
+    #[schemars(length(min = 1, max = SALE_POINTS_MAX))]
+    sales: Vec<SalePointBody>,
 }
 
 /// Number of sold and of held places at a certain time.
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-struct CourseBody {
+struct SalePointBody {
     #[schemars(with = "Rfc3339")]
     at: String,
     sold: u32,
@@ -303,16 +303,16 @@ struct PricePreviewOut {
     decimals: u32,
     policy: PricePolicyOut,
     /// The price at the start, and each change.
-    prices: Vec<SimulatedOut>,
+    prices: Vec<SimulatedPriceOut>,
     /// Revenue from all sold places, each at the price when it was sold.
     revenue: MoneyOut,
     sold: u64,
     /// Whether the course has more steps than were simulated.
-    cut: bool,
+    truncated: bool,
 }
 
 #[derive(Serialize, JsonSchema)]
-struct SimulatedOut {
+struct SimulatedPriceOut {
     at: Rfc3339,
     sold: u32,
     price: u64,
@@ -320,7 +320,7 @@ struct SimulatedOut {
 
 impl PricePreviewOut {
     fn new(level: LevelIndex, policy: &Policy, simulation: &Simulation, currency: Currency) -> Self {
-        let prices = simulation.prices.iter().map(|one| SimulatedOut { at: Rfc3339(one.at), sold: one.sold, price: one.price });
+        let prices = simulation.prices.iter().map(|one| SimulatedPriceOut { at: Rfc3339(one.at), sold: one.sold, price: one.price });
         Self {
             object: "price_preview",
             level: level.0,
@@ -330,7 +330,7 @@ impl PricePreviewOut {
             prices: prices.collect(),
             revenue: money(simulation.revenue, currency),
             sold: simulation.sold,
-            cut: simulation.cut,
+            truncated: simulation.truncated,
         }
     }
 }

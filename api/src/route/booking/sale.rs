@@ -16,7 +16,7 @@ use crate::endpoint::extract::{Json, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
 use crate::http::check::Check;
-use crate::http::error::Code::{SaleMoveRefused, SeatUnavailable, WrongState};
+use crate::http::error::Code::{InvalidSaleTransition, SeatUnavailable, WrongState};
 use crate::http::error::HttpProblem;
 use crate::http::json::{AreaRef, LINE, Named, SeatRef, Text};
 use crate::http::refusal::from_failure;
@@ -43,7 +43,7 @@ pub fn routes(routes: &mut Routes) {
             .description(description)
             .response(200, "The new state of the sale.")
             .written()
-            .problems(&[SaleMoveRefused, WrongState]);
+            .problems(&[InvalidSaleTransition, WrongState]);
     }
     routes
         .get("/event/{id}/sale", COORDINATOR, EVENTS, status)
@@ -71,7 +71,7 @@ pub fn routes(routes: &mut Routes) {
         .request(json!({"area": 0, "capacity": 550}))
         .response(204, "The area has this capacity.")
         .header("Boxoffice-Revision", true)
-        .problems(&[SaleMoveRefused, WrongState]);
+        .problems(&[InvalidSaleTransition, WrongState]);
 }
 
 async fn change_state(
@@ -79,9 +79,9 @@ async fn change_state(
     write: WriteContext,
     Path(event): Path<EventId>,
     action: SaleAction,
-) -> JsonResult<SaleMovedOut> {
+) -> JsonResult<SaleStateChangedOut> {
     let done = app.backend.move_sale(write, event, action).await?;
-    Ok(JsonResponse::written(&done, SaleMovedOut::new(event, done.value, done.revision)))
+    Ok(JsonResponse::written(&done, SaleStateChangedOut::new(event, done.value, done.revision)))
 }
 
 async fn status(State(app): State<App>, cx: Context, caller: Caller, Path(event): Path<EventId>) -> JsonResult<SaleStatus> {
@@ -138,7 +138,7 @@ struct CapacityBody {
 
 /// The new state of an event's sale.
 #[derive(Serialize, JsonSchema)]
-struct SaleMovedOut {
+struct SaleStateChangedOut {
     #[schemars(extend("const" = "sale"))]
     object: &'static str,
     event: Text<EventId>,
@@ -146,7 +146,7 @@ struct SaleMovedOut {
     revision: Text<Revision>,
 }
 
-impl SaleMovedOut {
+impl SaleStateChangedOut {
     /// The state of an event's sale since this revision.
     fn new(event: EventId, state: SaleState, revision: Revision) -> Self {
         Self { object: "sale", event: Text(event), state: Named(state), revision: Text(revision) }

@@ -17,7 +17,7 @@ use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent}
 use crate::endpoint::{BOOK, Routes, USER};
 use crate::http::check::Check;
 use crate::http::error::Code::{
-    AdmissionRequired, EmailUnconfirmed, Forbidden, LimitReached, PaymentInProgress, Restoring, SaleNotOn, WrongState,
+    AdmissionRequired, EmailUnconfirmed, Forbidden, LimitReached, PaymentInProgress, Restoring, SaleNotOpen, WrongState,
 };
 use crate::http::error::HttpProblem;
 use crate::http::json::{self, ListOut, Text};
@@ -39,7 +39,7 @@ pub fn routes(routes: &mut Routes) {
         .request(json!({"quantity": 2, "max_price": 5000}))
         .response(200, "The caller's entry in the list.")
         .written()
-        .problems(&[AdmissionRequired, EmailUnconfirmed, Forbidden, LimitReached, SaleNotOn, Restoring, WrongState]);
+        .problems(&[AdmissionRequired, EmailUnconfirmed, Forbidden, LimitReached, SaleNotOpen, Restoring, WrongState]);
     routes
         .get("/event/{id}/waitlist", USER, BOOK, show)
         .summary("getWaitlistEntry", "Retrieve the caller's entry in a waiting list")

@@ -29,7 +29,7 @@ use crate::http::check::{Check, email};
 use crate::http::json::{LINE, Named, Text, nullable};
 use crate::route::booking::price_policy::{PricePolicyBody, policies};
 use crate::state::App;
-use terms::{EntryBody, HOLD_TTL_S_MAX, LAPSES_MAX, OFFER_TTL_S_MAX, RefundPolicyBody, TicketTypeBody};
+use terms::{ABANDONED_HOLDS_MAX, EntryBody, HOLD_TTL_S_MAX, OFFER_TTL_S_MAX, RefundPolicyBody, TicketTypeBody};
 pub use terms::{PER_USER, PER_USER_MAX};
 
 /// An event. In a change, `null` clears a field that may be null.
@@ -77,8 +77,8 @@ pub struct EventBody {
     /// Most tickets per buyer; 0 = no limit. By default, 8.
     #[schemars(range(max = PER_USER_MAX))]
     per_user_limit: Option<u32>,
-    #[schemars(range(max = LAPSES_MAX))]
-    lapses_max: Option<u32>,
+    #[schemars(range(max = ABANDONED_HOLDS_MAX))]
+    abandoned_holds_max: Option<u32>,
     #[schemars(range(min = HOLD_TTL_S_MIN, max = HOLD_TTL_S_MAX))]
     hold_ttl_s: Option<u64>,
     /// How long seats are held for a buyer on the waiting list. By default, a twelfth of what is left of the sale: 30 minutes to 24 hours.

@@ -19,7 +19,7 @@ use crate::endpoint::extract::{IfMatch, Json, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
 use crate::http::check::Check;
-use crate::http::error::Code::{FieldFrozen, PreconditionRequired, SaleMoveRefused, VersionMismatch, WrongState};
+use crate::http::error::Code::{FieldFrozen, InvalidSaleTransition, PreconditionRequired, VersionMismatch, WrongState};
 use crate::http::error::HttpProblem;
 use crate::http::json::Expand;
 use crate::state::App;
@@ -99,7 +99,7 @@ fn transitions(routes: &mut Routes) {
         .response(200, "The event.")
         .written()
         .etag()
-        .problems(&[VersionMismatch, FieldFrozen, WrongState, SaleMoveRefused]);
+        .problems(&[VersionMismatch, FieldFrozen, WrongState, InvalidSaleTransition]);
 }
 
 async fn create(State(app): State<App>, write: WriteContext, Json(body): Json<EventBody>) -> JsonResult<SavedEventOut<'static>> {

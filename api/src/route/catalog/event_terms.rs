@@ -10,7 +10,7 @@ use crate::http::json::{MoneyOut, Named, Rfc3339, money};
 
 /// The rules for entry to an event.
 #[derive(Serialize, JsonSchema)]
-pub struct EntryOut {
+pub struct EntryTermsOut {
     #[schemars(extend("enum" = ["none", "out_then_in", "daily", "times"]))]
     reentry: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -25,7 +25,7 @@ pub struct EntryOut {
     transfer_until: Option<Rfc3339>,
 }
 
-impl EntryOut {
+impl EntryTermsOut {
     pub fn new(event: &Event) -> Self {
         let (terms, (open, close)) = (&event.terms.entry, event.doors());
         let (reentry, times) = match terms.reentry {
@@ -48,7 +48,7 @@ impl EntryOut {
 
 /// An event's refund policy.
 #[derive(Serialize, JsonSchema)]
-pub struct PolicyOut {
+pub struct RefundPolicyOut {
     who: Named<RefundWho>,
     #[serde(skip_serializing_if = "Option::is_none")]
     until: Option<Rfc3339>,
@@ -59,7 +59,7 @@ pub struct PolicyOut {
     keep_fixed: MoneyOut,
 }
 
-impl PolicyOut {
+impl RefundPolicyOut {
     pub fn new(event: &Event) -> Self {
         let SaleTerms { refunds, currency, .. } = &event.terms;
         let follows_start = refunds.who == RefundWho::Buyer && refunds.until.is_none();

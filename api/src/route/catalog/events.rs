@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 use strum::{IntoStaticStr, VariantNames};
 
 use super::event_body::OrganiserJson;
-use super::event_terms::{EntryOut, PolicyOut, TicketTypeOut};
+use super::event_terms::{EntryTermsOut, RefundPolicyOut, TicketTypeOut};
 use super::linked_data;
 use super::performers::PerformerOut;
 use super::venues::VenueOut;
@@ -149,7 +149,7 @@ pub struct EventOut<'a> {
     prices: Vec<PriceOut>,
     /// Whether a price can change by itself. GET /event/{id}/price has the details.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
-    moving_prices: bool,
+    dynamic_pricing: bool,
     /// The price policies of a draft, by level.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pricing: Vec<PricePolicyOut>,
@@ -162,16 +162,16 @@ pub struct EventOut<'a> {
     /// Whether the sale opens by itself.
     open_sale: bool,
     per_user_limit: u32,
-    lapses_max: u32,
+    abandoned_holds_max: u32,
     hold_ttl_s: u64,
     #[serde(skip_serializing_if = "Option::is_none")]
     offer_ttl_s: Option<u64>,
     orphan_rule: bool,
-    refunds: PolicyOut,
+    refunds: RefundPolicyOut,
     #[serde(skip_serializing_if = "Option::is_none")]
     on_sale_at: Option<Rfc3339>,
     sales_end_at: Rfc3339,
-    entry: EntryOut,
+    entry: EntryTermsOut,
     /// Images, the main one first. If there are none, show the poster.
     images: Vec<ImageOut>,
     /// A generated drawing for the event.
@@ -294,20 +294,20 @@ impl<'a> EventOut<'a> {
                 .enumerate()
                 .map(|(level, &amount)| PriceOut { level, price: money(amount, currency) })
                 .collect(),
-            moving_prices: view.sale.as_ref().map_or(!event.terms.pricing.is_empty(), |sale| sale.has_moving_prices),
+            dynamic_pricing: view.sale.as_ref().map_or(!event.terms.pricing.is_empty(), |sale| sale.has_dynamic_pricing),
             pricing: event.terms.pricing.iter().filter(|_| event.status == EventStatus::Draft).map(PricePolicyOut::new).collect(),
             ticket_types: event.terms.ticket_types.iter().map(TicketTypeOut::new).collect(),
             tax_bps: event.tax_bps,
             open_sale: !event.terms.opens_by_hand,
             per_user_limit: event.terms.per_user_limit,
-            lapses_max: event.terms.lapses_max,
+            abandoned_holds_max: event.terms.abandoned_holds_max,
             hold_ttl_s: event.terms.hold_ttl.0 / 1000,
             offer_ttl_s: event.terms.offer_ttl.map(|ttl| ttl.0 / 1000),
             orphan_rule: event.terms.orphan_rule,
-            refunds: PolicyOut::new(event),
+            refunds: RefundPolicyOut::new(event),
             on_sale_at: event.terms.opens_at.map(Rfc3339),
             sales_end_at: Rfc3339(event.sales_end()),
-            entry: EntryOut::new(event),
+            entry: EntryTermsOut::new(event),
             images: event.images.iter().map(|&image| ImageOut::new(image, &view.media_base)).collect(),
             poster: format!("/event/{}/poster.svg", event.id),
             palette: Named(palette),

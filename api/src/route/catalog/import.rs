@@ -20,7 +20,7 @@ use crate::http::check::Check;
 use crate::http::error::HttpProblem;
 use crate::http::json::Text;
 use crate::state::App;
-use file::{FileQuery, SkipOut, Upload};
+use file::{FileQuery, SkippedEntryOut, Upload};
 
 /// Most events in one request.
 const EVENTS_MAX: usize = 500;
@@ -235,7 +235,7 @@ struct ImportOut<'a> {
     performers: ImportTally,
     data: Vec<ImportEventOut<'a>>,
     /// The entries of a file that could not be read, at most 1,000. They are not in `data`.
-    skipped: &'a [SkipOut],
+    skipped: &'a [SkippedEntryOut],
     /// What else was left out of a file, such as unknown columns.
     warnings: &'a [String],
 }

@@ -170,7 +170,7 @@ impl FacetQuery {
 struct SearchOut<'a> {
     #[schemars(extend("const" = "list"))]
     object: &'static str,
-    data: Vec<FoundOut<'a>>,
+    data: Vec<SearchHitOut<'a>>,
     has_more: bool,
     /// No event has all words of the query. These events have some of them.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
@@ -183,7 +183,7 @@ struct SearchOut<'a> {
 
 /// An event with its availability.
 #[derive(Serialize, JsonSchema)]
-struct FoundOut<'a> {
+struct SearchHitOut<'a> {
     #[serde(flatten)]
     event: EventOut<'a>,
     availability: Named<Availability>,
@@ -192,7 +192,7 @@ struct FoundOut<'a> {
 impl<'a> SearchOut<'a> {
     /// The result of a search. `expand` selects the references that are included as whole objects.
     fn new(found: &'a SearchResults, expand: Expand) -> Self {
-        let event = |hit: &'a FoundEvent| FoundOut { event: EventOut::new(&hit.view, expand), availability: Named(hit.availability) };
+        let event = |hit: &'a FoundEvent| SearchHitOut { event: EventOut::new(&hit.view, expand), availability: Named(hit.availability) };
         Self {
             object: "list",
             data: found.items.iter().map(event).collect(),

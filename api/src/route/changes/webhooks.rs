@@ -226,7 +226,7 @@ struct WebhookOut<'a> {
     failing_since: Option<Rfc3339>,
     /// When the webhook was disabled, after three days of failures.
     #[serde(skip_serializing_if = "Option::is_none")]
-    given_up_at: Option<Rfc3339>,
+    disabled_at: Option<Rfc3339>,
     /// Until when messages are also signed with the previous secret.
     #[serde(skip_serializing_if = "Option::is_none")]
     old_secret_until: Option<Rfc3339>,
@@ -248,7 +248,7 @@ impl<'a> WebhookOut<'a> {
             active: hook.active,
             created_at: Rfc3339(hook.created_at),
             failing_since: view.failing_since.map(Rfc3339),
-            given_up_at: hook.given_up_at.map(Rfc3339),
+            disabled_at: hook.disabled_at.map(Rfc3339),
             old_secret_until: (hook.old_secret_until.0 > 0).then_some(Rfc3339(hook.old_secret_until)),
             secret: view.secret.as_deref(),
         }
@@ -265,14 +265,14 @@ struct DeliveryOut<'a> {
     kind: &'a str,
     delivered: bool,
     attempts: u32,
-    last_at: Rfc3339,
+    last_attempt_at: Rfc3339,
     /// HTTP status of the last response, if there was one.
     #[serde(skip_serializing_if = "Option::is_none")]
     status: Option<u16>,
     #[serde(skip_serializing_if = "Option::is_none")]
     error: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    next_try_at: Option<Rfc3339>,
+    next_attempt_at: Option<Rfc3339>,
 }
 
 impl<'a> DeliveryOut<'a> {
@@ -284,10 +284,10 @@ impl<'a> DeliveryOut<'a> {
             kind: &sent.kind,
             delivered: sent.error.is_empty(),
             attempts: sent.attempts,
-            last_at: Rfc3339(sent.at),
+            last_attempt_at: Rfc3339(sent.at),
             status: Some(sent.status).filter(|status| *status > 0),
             error: Some(sent.error.as_str()).filter(|error| !error.is_empty()),
-            next_try_at: view.next_try.map(Rfc3339),
+            next_attempt_at: view.next_try.map(Rfc3339),
         }
     }
 }

@@ -15,7 +15,7 @@ use crate::endpoint::extract::{AnonymousWrite, Json, Path, PathParam, number};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{ADMIN, NO_SCOPE, OPERATE, OPERATOR, PUBLIC, Routes};
 use crate::http::check::Check;
-use crate::http::error::Code::{LinkOver, NotFound, NotReady, WrongState};
+use crate::http::error::Code::{LinkExpired, NotFound, NotReady, WrongState};
 use crate::http::json::{self, ListOut};
 use crate::state::App;
 
@@ -53,7 +53,7 @@ pub fn routes(routes: &mut Routes) {
         .request(json!({"node": 4, "level": 1, "token": "from-the-invitation"}))
         .response(200, "The configuration for the new node.")
         .written()
-        .problems(&[LinkOver, WrongState]);
+        .problems(&[LinkExpired, WrongState]);
     routes
         .post("/cluster/member/{id}/drain", OPERATOR, OPERATE, drain)
         .summary("drainMember", "Drain a node")

@@ -20,7 +20,7 @@ use crate::endpoint::{BOOK, GUEST, NO_SCOPE, PUBLIC, Routes};
 use crate::http::check::{Check, email};
 use crate::http::error::Code::{
     AmountMismatch, BadSignature, CardLimit, HoldEnded, HoldExpired, PaymentDeclined, PaymentInProgress, PaymentsUnavailable, Restoring,
-    SaleNotOn, WrongState,
+    SaleNotOpen, WrongState,
 };
 use crate::http::error::{Code, HttpProblem};
 use crate::http::json::Named;
@@ -56,7 +56,7 @@ pub fn routes(routes: &mut Routes) {
             AmountMismatch,
             PaymentsUnavailable,
             Restoring,
-            SaleNotOn,
+            SaleNotOpen,
             WrongState,
         ]);
     routes

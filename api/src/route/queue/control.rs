@@ -19,7 +19,7 @@ use crate::endpoint::extract::{Json, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{COORDINATOR, EVENTS, Routes};
 use crate::http::check::Check;
-use crate::http::error::Code::{SaleNotOn, WrongState};
+use crate::http::error::Code::{SaleNotOpen, WrongState};
 use crate::http::error::HttpProblem;
 use crate::http::json::{LINE, Named, Rfc3339, Text};
 use crate::route::accounts::users::email_field;
@@ -39,7 +39,7 @@ pub fn routes(routes: &mut Routes) {
         .response(201, "The signed terms of the queue. Publish them.")
         .written()
         .location()
-        .problems(&[SaleNotOn, WrongState]);
+        .problems(&[SaleNotOpen, WrongState]);
     let controls = [
         (
             "/event/{id}/queue/pause",

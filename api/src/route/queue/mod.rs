@@ -24,7 +24,7 @@ use crate::backend::{Caller, Context, Freshness, QueuePlace, QueueView, SaleRoun
 use crate::endpoint::extract::Path;
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{BOOK, GUEST, NO_SCOPE, PUBLIC, Routes};
-use crate::http::error::Code::{AdmissionRequired, JoinAgain, NotYourTurn, SaleNotOn, WrongState};
+use crate::http::error::Code::{AdmissionRequired, NotInQueue, NotYourTurn, SaleNotOpen, WrongState};
 use crate::http::error::{Code, HttpProblem};
 use crate::http::json::{Named, Rfc3339, Text};
 use crate::state::App;
@@ -51,7 +51,7 @@ pub fn routes(routes: &mut Routes) {
         .description("Anyone who is in the queue gets their place again, so the request can be repeated.")
         .request_header("Boxoffice-Pass", true, "The pass from POST /event/{id}/queue/pass.")
         .response(200, "The place in the queue.")
-        .problems(&[SaleNotOn, WrongState]);
+        .problems(&[SaleNotOpen, WrongState]);
     routes
         .post("/event/{id}/queue/enter", GUEST, BOOK, enter)
         .no_idempotency_key()
@@ -62,7 +62,7 @@ pub fn routes(routes: &mut Routes) {
         )
         .request_header("Boxoffice-Pass", true, "The pass from POST /event/{id}/queue/pass.")
         .response(200, "The session.")
-        .problems(&[NotYourTurn, JoinAgain, SaleNotOn, WrongState, AdmissionRequired]);
+        .problems(&[NotYourTurn, NotInQueue, SaleNotOpen, WrongState, AdmissionRequired]);
 }
 
 async fn show(State(app): State<App>, cx: Context, Path(event): Path<EventId>, request: HeaderMap) -> HttpResult {

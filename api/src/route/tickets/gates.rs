@@ -23,7 +23,7 @@ use crate::http::error::Code::WrongState;
 use crate::http::error::{Code, HttpProblem};
 use crate::http::headers;
 use crate::http::json::{Rfc3339, Text};
-use crate::route::catalog::event_terms::{EntryOut, TicketTypeOut};
+use crate::route::catalog::event_terms::{EntryTermsOut, TicketTypeOut};
 use crate::state::App;
 
 /// How long after the doors close a steward can still upload offline scans.
@@ -159,7 +159,7 @@ struct GateOut<'a> {
     event: Text<EventId>,
     name: &'a str,
     /// Gates must use these times of the doors. Those in a code may have been corrected since.
-    entry: EntryOut,
+    entry: EntryTermsOut,
     time_zone: &'a str,
     ticket_types: Vec<TicketTypeOut<'a>>,
     /// The number of valid tickets.
@@ -177,7 +177,7 @@ impl<'a> GateOut<'a> {
             object: "gate",
             event: Text(gate.event.id),
             name: &gate.event.name,
-            entry: EntryOut::new(&gate.event),
+            entry: EntryTermsOut::new(&gate.event),
             time_zone: &gate.time_zone,
             ticket_types: gate.event.terms.ticket_types.iter().map(TicketTypeOut::new).collect(),
             issued: gate.issued,

@@ -155,8 +155,8 @@ async fn reissue(State(app): State<App>, write: WriteContext, Path(ticket): Path
     Ok(NoContent::written(&app.backend.reissue_ticket(write, ticket).await?))
 }
 
-async fn keys(State(app): State<App>) -> JsonResponse<KeysOut> {
-    JsonResponse::new(KeysOut::new(&app.backend.ticket_keys())).cacheable()
+async fn keys(State(app): State<App>) -> JsonResponse<TicketKeysOut> {
+    JsonResponse::new(TicketKeysOut::new(&app.backend.ticket_keys())).cacheable()
 }
 
 /// A ticket.
@@ -261,7 +261,7 @@ impl<'a> TicketOut<'a> {
 
 /// The public keys that verify ticket codes: a JWK set (RFC 8037).
 #[derive(Serialize, JsonSchema)]
-struct KeysOut {
+struct TicketKeysOut {
     keys: Vec<JwkOut>,
 }
 
@@ -276,7 +276,7 @@ pub struct JwkOut {
     x: String,
 }
 
-impl KeysOut {
+impl TicketKeysOut {
     fn new(keys: &[TicketKey]) -> Self {
         Self { keys: key_list(keys) }
     }

@@ -152,12 +152,12 @@ pub struct LastScanOut<'a> {
     gate: &'a str,
     /// Whether the ticket was found in the door list, without its code.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
-    by_hand: bool,
+    manual: bool,
 }
 
 impl<'a> LastScanOut<'a> {
     pub fn new(scan: &'a LastScan) -> Self {
-        Self { at: Rfc3339(scan.at), gate: &scan.gate, by_hand: scan.is_by_hand }
+        Self { at: Rfc3339(scan.at), gate: &scan.gate, manual: scan.is_by_hand }
     }
 }
 

@@ -107,7 +107,7 @@ async fn upload(
     caller: Caller,
     Path(event): Path<EventId>,
     Json(body): Json<OfflineBody>,
-) -> JsonResult<UploadedOut> {
+) -> JsonResult<ScanUploadOut> {
     let mut check = Check::default();
     let gate = check.line("/gate", &body.gate, GATE_CHARS_MAX);
     if body.scans.is_empty() || body.scans.len() > SCANS_MAX {
@@ -124,7 +124,7 @@ async fn upload(
     }
     check.done()?;
     let done = app.backend.upload_scans(cx, caller, event, gate, scans).await?;
-    Ok(JsonResponse::written(&done, UploadedOut::new(&done.value)))
+    Ok(JsonResponse::written(&done, ScanUploadOut::new(&done.value)))
 }
 
 async fn report(
@@ -133,11 +133,11 @@ async fn report(
     caller: Caller,
     Path(event): Path<EventId>,
     paging: Paging,
-) -> JsonResult<ReportOut<'static>> {
+) -> JsonResult<ScanReportOut<'static>> {
     let from = paging.position(number)?.unwrap_or(0);
     let found = app.backend.scan_report(cx, caller, event, paging.limit, from).await?;
     let next = found.value.next.map(|next| next.to_string());
-    Ok(JsonResponse::read(&found, ReportOut::new(event, &found.value)).next_page(&paging, next.as_deref()))
+    Ok(JsonResponse::read(&found, ScanReportOut::new(event, &found.value)).next_page(&paging, next.as_deref()))
 }
 
 async fn undo(
@@ -265,7 +265,7 @@ impl<'a> ScanOut<'a> {
 
 /// The result of an upload.
 #[derive(Serialize, JsonSchema)]
-struct UploadedOut {
+struct ScanUploadOut {
     #[schemars(extend("const" = "scan_upload"))]
     object: &'static str,
     recorded: usize,
@@ -273,7 +273,7 @@ struct UploadedOut {
     scans: Vec<Uploaded>,
 }
 
-impl UploadedOut {
+impl ScanUploadOut {
     /// One result for each scan, in the order of the upload.
     fn new(scans: &[Uploaded]) -> Self {
         Self {
@@ -287,7 +287,7 @@ impl UploadedOut {
 
 /// The scan statistics of an event.
 #[derive(Serialize, JsonSchema)]
-struct ReportOut<'a> {
+struct ScanReportOut<'a> {
     #[schemars(extend("const" = "scan_report"))]
     object: &'static str,
     event: Text<EventId>,
@@ -325,7 +325,7 @@ struct ConflictOut<'a> {
     recorded_at: Rfc3339,
 }
 
-impl<'a> ReportOut<'a> {
+impl<'a> ScanReportOut<'a> {
     fn new(event: EventId, report: &'a ScanReport) -> Self {
         let gates = report.gates.iter();
         let gates = gates.map(|gate| GateCountOut {

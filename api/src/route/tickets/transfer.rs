@@ -12,7 +12,7 @@ use crate::endpoint::extract::{ClientAddress, Json, Linearizable, Path, PathPara
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{NO_SCOPE, Routes, TICKETS, USER};
 use crate::http::check::email;
-use crate::http::error::Code::{EmailUnconfirmed, NotFound, TooOften, TooSoon, WrongState};
+use crate::http::error::Code::{EmailUnconfirmed, NotFound, QuotaExceeded, TooSoon, WrongState};
 use crate::http::error::HttpProblem;
 use crate::http::json::{self, ListOut, Rfc3339, Text};
 use crate::state::App;
@@ -30,7 +30,7 @@ pub fn routes(routes: &mut Routes) {
         .response(201, "The offer.")
         .written()
         .location()
-        .problems(&[WrongState, TooOften, TooSoon]);
+        .problems(&[WrongState, QuotaExceeded, TooSoon]);
     routes
         .delete("/user/ticket/{id}/transfer", USER, NO_SCOPE, withdraw)
         .summary("withdrawOffer", "Withdraw the offer of a ticket")
@@ -48,7 +48,7 @@ pub fn routes(routes: &mut Routes) {
         .summary("acceptOffer", "Accept an offered ticket")
         .response(200, "The ticket, with a new code.")
         .written()
-        .problems(&[EmailUnconfirmed, WrongState, TooOften, TooSoon]);
+        .problems(&[EmailUnconfirmed, WrongState, QuotaExceeded, TooSoon]);
 }
 
 async fn offer(

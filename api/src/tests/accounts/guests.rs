@@ -43,9 +43,9 @@ async fn the_link_opens_claims_and_hands_over() {
     for path in ["/user/guest/open", "/user/guest/claim"] {
         let body = if path.ends_with("claim") { body("old") } else { r#"{"token":"old"}"#.into() };
         let reply = app.send("POST", path, &[key], &body).await;
-        assert_eq!((reply.status.as_u16(), reply.code()), (410, "link_over"), "{path}");
+        assert_eq!((reply.status.as_u16(), reply.code()), (410, "link_expired"), "{path}");
     }
-    assert_eq!(app.user("POST", "/user/guest/hand-over", r#"{"token":"old"}"#).await.code(), "link_over");
+    assert_eq!(app.user("POST", "/user/guest/hand-over", r#"{"token":"old"}"#).await.code(), "link_expired");
 }
 
 #[tokio::test]

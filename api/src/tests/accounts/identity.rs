@@ -176,7 +176,7 @@ async fn passwords_and_addresses_change_with_the_old_password_or_a_link() {
     let key = "idempotency-key: k";
     assert_eq!(app.send("POST", "/user/password/reset/confirm", &[key], &confirm("link")).await.status, 204);
     let over = app.send("POST", "/user/password/reset/confirm", &[key], &confirm("other")).await;
-    assert_eq!((over.status.as_u16(), over.code()), (410, "link_over"));
+    assert_eq!((over.status.as_u16(), over.code()), (410, "link_expired"));
 
     let asked = app.user("POST", "/user/email", r#"{"email":" New@example.org","password":"correct horse"}"#).await;
     assert_eq!((asked.status.as_u16(), &asked.json["email"]), (202, &json!("new@example.org")));

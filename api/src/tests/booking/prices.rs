@@ -82,21 +82,21 @@ async fn a_preview_says_what_a_policy_would_do() {
     let app = TestApp::new();
     let path = format!("/event/{}/price/preview", event_id());
     let at = |seconds: u32| format!("2031-03-01T10:{:02}:{:02}Z", seconds / 60, seconds % 60);
-    let course = json!([{"at": at(0), "sold": 0}, {"at": at(10), "sold": 10}, {"at": at(20), "sold": 20}]);
+    let sales = json!([{"at": at(0), "sold": 0}, {"at": at(10), "sold": 10}, {"at": at(20), "sold": 20}]);
     let tiers = json!({"type": "tiers", "tiers": [{"places": 10, "price": 11_000}, {"price": 14_000}]});
-    let body = json!({"level": 0, "policy": tiers, "course": course});
+    let body = json!({"level": 0, "policy": tiers, "sales": sales});
     let reply = app.as_role(Role::Coordinator, "POST", &path, &body.to_string()).await;
     assert_eq!(reply.status, 200, "{}", reply.text);
     assert_eq!((&reply.json["revenue"]["amount"], &reply.json["prices"][1]["price"]), (&json!(250_000), &json!(14_000)));
     assert_eq!(reply.json["currency"], "EUR");
     // Without a policy, the preview uses the level's own.
-    let own = app.as_role(Role::Coordinator, "POST", &path, &json!({"level": "Gold", "course": course}).to_string()).await;
+    let own = app.as_role(Role::Coordinator, "POST", &path, &json!({"level": "Gold", "sales": sales}).to_string()).await;
     assert_eq!((own.status.as_u16(), &own.json["policy"]["type"]), (200, &json!("demand")), "{}", own.text);
     for (bad, pointer) in [
-        (json!({"level": 0, "course": []}), "/course"),
-        (json!({"level": 0, "course": [{"at": at(1), "sold": 0}, {"at": at(1), "sold": 1}]}), "/course/1/at"),
-        (json!({"level": 0, "course": [{"at": "x", "sold": 0}]}), "/course/0/at"),
-        (json!({"level": 0, "course": [{"at": at(1), "sold": -1}]}), "/course/0/sold"),
+        (json!({"level": 0, "sales": []}), "/sales"),
+        (json!({"level": 0, "sales": [{"at": at(1), "sold": 0}, {"at": at(1), "sold": 1}]}), "/sales/1/at"),
+        (json!({"level": 0, "sales": [{"at": "x", "sold": 0}]}), "/sales/0/at"),
+        (json!({"level": 0, "sales": [{"at": at(1), "sold": -1}]}), "/sales/0/sold"),
     ] {
         let reply = app.as_role(Role::Coordinator, "POST", &path, &bad.to_string()).await;
         assert_eq!((reply.status.as_u16(), reply.json["errors"][0]["pointer"].as_str()), (422, Some(pointer)), "{}", reply.text);
@@ -118,8 +118,8 @@ async fn an_event_is_created_with_policies() {
     let tiers = json!({"type": "tiers", "tiers": [{"places": 10, "price": 5_000}, {"price": 6_000}]});
     let made = create(json!([tiers])).await;
     assert_eq!(made.status, 201, "{}", made.text);
-    assert_eq!(made.json["moving_prices"], true);
-    assert_eq!(create(json!([{"type": "fixed"}])).await.json.get("moving_prices"), None);
+    assert_eq!(made.json["dynamic_pricing"], true);
+    assert_eq!(create(json!([{"type": "fixed"}])).await.json.get("dynamic_pricing"), None);
     for (bad, pointer) in [
         (json!([tiers, tiers]), "/pricing/1/tiers/0/price"),
         (json!([tiers, {"type": "fixed"}, {"type": "fixed"}]), "/pricing"),

@@ -15,20 +15,20 @@ pub fn backup_id() -> BackupId {
 }
 
 fn ended(failure: &str) -> BackupView {
-    let (began_at, ended_at, until) = (Timestamp(1_000_000), Timestamp(3_000_000), Timestamp(2_000_000));
-    BackupView::ended(BackupNote { backup: BackupId(76), began_at, ended_at, node: 2, bytes: 12_345, until, failure: failure.into() })
+    let (started_at, ended_at, until) = (Timestamp(1_000_000), Timestamp(3_000_000), Timestamp(2_000_000));
+    BackupView::ended(BackupNote { backup: BackupId(76), started_at, ended_at, node: 2, bytes: 12_345, until, failure: failure.into() })
 }
 
 pub fn status() -> BackupStatus {
     BackupStatus {
         enabled: true,
         target: "/backups".into(),
-        on_own_disk: false,
+        on_local_disk: false,
         encrypted: true,
-        every_hours: 24,
-        ship_seconds: 60,
+        interval_hours: 24,
+        ship_interval_s: 60,
         keep: 7,
-        asked: Some(Text(backup_id())),
+        requested: Some(Text(backup_id())),
         running: Some(BackupView::running(backup_id(), 1, 13, 5)),
         last: Some(ended("")),
         failed: Some(ended("the disk is full")),
@@ -61,7 +61,7 @@ impl Backups for Fake {
     async fn backup(&self, cx: Context, backup: BackupId) -> BackendResult<Read<BackupView>> {
         self.enter("backup")?;
         match backup {
-            BackupId(77) => self.read(cx, BackupView::asked(backup)),
+            BackupId(77) => self.read(cx, BackupView::requested(backup)),
             BackupId(76) => self.read(cx, ended("")),
             _ => Err(Failure::NotFound("backup")),
         }

@@ -43,7 +43,7 @@ impl Fake {
             secret_epoch: 1,
             old_secret_until: Timestamp(0),
             created_at: EXPIRES,
-            given_up_at: None,
+            disabled_at: None,
             version: 1,
             set_at: Timestamp(0),
             untold: None,

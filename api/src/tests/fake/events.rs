@@ -57,7 +57,7 @@ impl Events for Fake {
         };
         let ready = !self.inner.lock().not_ready || event.status == EventStatus::Draft;
         let mut view = self.view(Some(Event { id: event_id(), version, ..event }));
-        view.sale.iter_mut().for_each(|sale| sale.has_moving_prices = !view.event.terms.pricing.is_empty());
+        view.sale.iter_mut().for_each(|sale| sale.has_dynamic_pricing = !view.event.terms.pricing.is_empty());
         self.written(SavedEvent { view, ready })
     }
 

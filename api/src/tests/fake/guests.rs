@@ -27,7 +27,7 @@ impl Guests for Fake {
 
     async fn open_guest_link(&self, _: Context, token: &str, _: Visitor) -> BackendResult<OpenedSession> {
         self.enter("open_guest_link")?;
-        if token == "link" { Ok(self.guest("gus@example.org")) } else { Err(Failure::LinkOver) }
+        if token == "link" { Ok(self.guest("gus@example.org")) } else { Err(Failure::LinkExpired) }
     }
 
     async fn claim_guest(&self, _: Context, request: Request, token: &str, _: String) -> BackendResult<Written<()>> {
@@ -35,12 +35,12 @@ impl Guests for Fake {
         match token {
             "link" => self.written(()),
             "taken" => Err(Failure::Rejected(Rejection::EmailTaken, self.revision())),
-            _ => Err(Failure::LinkOver),
+            _ => Err(Failure::LinkExpired),
         }
     }
 
     async fn hand_over_guest(&self, _: Context, _: Caller, token: &str) -> BackendResult<u32> {
         self.enter("hand_over_guest")?;
-        if token == "link" { Ok(2) } else { Err(Failure::LinkOver) }
+        if token == "link" { Ok(2) } else { Err(Failure::LinkExpired) }
     }
 }

@@ -45,7 +45,7 @@ impl Identity for Fake {
 
     async fn log_in(&self, _: Context, email: &str, password: String, visitor: Visitor) -> BackendResult<OpenedSession> {
         let _turn = self.log_ins.read().await;
-        self.enter(&format!("log_in {} {}", visitor.address, visitor.agent))?;
+        self.enter(&format!("log_in {} {}", visitor.address, visitor.user_agent))?;
         if password == "correct horse" { Ok(self.opened(email, "refresh-1")) } else { Err(Failure::BadCredentials) }
     }
 
@@ -69,9 +69,9 @@ impl Identity for Fake {
     async fn sessions(&self, cx: Context, _: UserId) -> BackendResult<Read<Vec<SessionView>>> {
         self.enter("sessions")?;
         let [created_at, last_used_at, expires_at] = [Timestamp(0), Timestamp(1_000_000), EXPIRES].map(Rfc3339);
-        let (address, agent) = ("192.0.2.1".into(), "Browser".into());
+        let (address, user_agent) = ("192.0.2.1".into(), "Browser".into());
         let current = cx.grant.and_then(|grant| grant.session) == Some(SESSION);
-        self.read(cx, vec![SessionView { id: Text(SESSION), created_at, last_used_at, expires_at, address, agent, current }])
+        self.read(cx, vec![SessionView { id: Text(SESSION), created_at, last_used_at, expires_at, address, user_agent, current }])
     }
 
     async fn end_session(&self, _: Context, _: UserId, session: SessionId) -> BackendResult<Written<()>> {
@@ -108,7 +108,7 @@ impl Identity for Fake {
 
     async fn reset_password(&self, _: Context, request: Request, token: &str, _: String) -> BackendResult<Written<String>> {
         self.enter(&format!("reset_password {:032x}", request.id.0))?;
-        if token == "link" { self.written("device-2".into()) } else { Err(Failure::LinkOver) }
+        if token == "link" { self.written("device-2".into()) } else { Err(Failure::LinkExpired) }
     }
 
     async fn request_email_change(&self, _: Context, _: Caller, _: String, email: String) -> BackendResult<()> {
@@ -117,12 +117,12 @@ impl Identity for Fake {
 
     async fn change_email(&self, _: Context, _: Option<Caller>, token: &str) -> BackendResult<Account> {
         self.enter("change_email")?;
-        if token == "link" { Ok(self.account_of(UserId(1), "new@example.org")) } else { Err(Failure::LinkOver) }
+        if token == "link" { Ok(self.account_of(UserId(1), "new@example.org")) } else { Err(Failure::LinkExpired) }
     }
 
     async fn undo_email_change(&self, _: Context, _: Request, token: &str, _: String) -> BackendResult<Written<String>> {
         self.enter("undo_email_change")?;
-        if token == "link" { self.written("device-2".into()) } else { Err(Failure::LinkOver) }
+        if token == "link" { self.written("device-2".into()) } else { Err(Failure::LinkExpired) }
     }
 
     async fn create_key(&self, _: WriteContext, new: NewKey) -> BackendResult<Written<KeyView>> {
@@ -167,7 +167,7 @@ impl Identity for Fake {
     async fn claim(&self, _: Context, _: Request, token: &str, account: NewAccount) -> BackendResult<Written<Account>> {
         self.enter("claim")?;
         if token != "link" {
-            return Err(Failure::LinkOver);
+            return Err(Failure::LinkExpired);
         }
         self.written(Account { role: Role::Admin, ..self.account_of(UserId(1), &account.email) })
     }

@@ -5,7 +5,7 @@ use boxoffice_ledger::time::Timestamp;
 
 use super::{Fake, GROUP};
 use crate::backend::{
-    About, BackendResult, CommandView, Context, EntryView, Failure, Finding, GroupCheck, Inspection, LogPage, Page, PaymentRecord,
+    BackendResult, CommandDetail, CommandView, Context, EntryView, Failure, Finding, GroupCheck, Inspection, LogPage, Page, PaymentRecord,
     PaymentRecords, Read,
 };
 use crate::wire::Rfc3339;
@@ -29,7 +29,7 @@ impl Inspection for Fake {
         if group != GROUP {
             return Err(Failure::NotFound("group"));
         }
-        let hold = CommandView { name: "hold".into(), about: vec![About { name: "quantity", value: "2".into() }] };
+        let hold = CommandView { name: "hold".into(), about: vec![CommandDetail { name: "quantity", value: "2".into() }] };
         let entry = |index, kind| EntryView { index, term: 2, leader: 1, kind, ..EntryView::default() };
         let all = [
             EntryView { voters: Some(vec![vec![1, 2, 3]]), nodes: Some(vec![1, 2, 3]), ..entry(1, "membership") },

@@ -15,7 +15,7 @@ const CLUSTER_ID: &str = "5f0c1e7a9b3d2468";
 fn member(node: u64, state: MemberState) -> MemberView {
     let (peer, http) = (format!("box{node}:7580"), format!("http://box{node}:7480"));
     let expires_at = (state == MemberState::Invited).then_some(Rfc3339(EXPIRES));
-    let (leads, votes, learns) = if node == 1 { (3, 13, 0) } else { (0, 0, 0) };
+    let (leader_groups, voter_groups, learner_groups) = if node == 1 { (3, 13, 0) } else { (0, 0, 0) };
     let (state, since) = (Named(state), Rfc3339(Timestamp(7)));
     MemberView {
         node,
@@ -25,9 +25,9 @@ fn member(node: u64, state: MemberState) -> MemberView {
         since,
         expires_at,
         reachable: node == 1,
-        leads,
-        votes,
-        learns,
+        leader_groups,
+        voter_groups,
+        learner_groups,
         note: None,
         shard: "1/1".into(),
         gone: false,
@@ -52,7 +52,7 @@ impl Membership for Fake {
             (node_view(), member(1, MemberState::Active));
         let nodes = vec![NodeHealth { node, http, shard: "1/1".into(), state, reachable: true, problem: None, version: Some(version) }];
         let groups = GroupHealth::of_nodes(Default::default(), [(node, groups.as_slice())]);
-        Ok(ClusterStatus { cluster, node, verdict: Named(Verdict::BookingsWork), nodes, groups, backup: super::backup::status() })
+        Ok(ClusterStatus { cluster, node, verdict: Named(Verdict::Operational), nodes, groups, backup: super::backup::status() })
     }
 
     async fn invite_member(
@@ -70,7 +70,7 @@ impl Membership for Fake {
     async fn join_cluster(&self, _: Context, _: Request, _: u64, _: Level, token: &str) -> BackendResult<Written<Joined>> {
         self.enter("join_cluster")?;
         if token != TOKEN {
-            return Err(Failure::LinkOver);
+            return Err(Failure::LinkExpired);
         }
         let members = [1, 4].map(|node| Address { node, peer: format!("box{node}:7580"), shard: "1/1".into() }).into();
         self.written(Joined {

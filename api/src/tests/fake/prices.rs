@@ -25,7 +25,8 @@ pub fn demand() -> Policy {
 
 /// The price change of the first level.
 pub fn changed() -> PriceChange {
-    let inputs = Inputs { capacity: 20, sold: 12, sold_before: 9, since: Timestamp(1_790_000_000_000_000), held: 2, smooth_before: 0 };
+    let inputs =
+        Inputs { capacity: 20, sold: 12, sold_before: 9, since: Timestamp(1_790_000_000_000_000), held: 2, smoothed_held_before: 0 };
     PriceChange { version: 1, at: Timestamp(1_790_000_060_000_001), from: 12_000, to: 12_500, cause: PriceCause::Demand(inputs) }
 }
 

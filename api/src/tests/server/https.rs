@@ -53,5 +53,5 @@ async fn connections_without_a_tls_handshake_are_closed() {
     }
     assert!(responded, "the place was given back");
     let metrics = server.app.api.state().metrics.text(Vec::new()).unwrap();
-    assert!(metrics.contains("boxoffice_http_bad_handshakes_total 3"), "{metrics}");
+    assert!(metrics.contains("boxoffice_http_tls_handshake_failures_total 3"), "{metrics}");
 }

@@ -51,9 +51,9 @@ fn moment(at: Timestamp) -> String {
 
 fn print_json(level: &str, policy: &str, simulation: &Simulation) {
     let prices = simulation.prices.iter().map(|one| json!({"at": moment(one.at), "sold": one.sold, "price": one.price}));
-    let (revenue, sold, cut) = (simulation.revenue, simulation.sold, simulation.cut);
+    let (revenue, sold, truncated) = (simulation.revenue, simulation.sold, simulation.truncated);
     let prices: Vec<_> = prices.collect();
-    println!("{}", json!({"level": level, "policy": policy, "prices": prices, "revenue": revenue, "sold": sold, "cut": cut}));
+    println!("{}", json!({"level": level, "policy": policy, "prices": prices, "revenue": revenue, "sold": sold, "truncated": truncated}));
 }
 
 fn print_table(level: &str, policy: &str, simulation: &Simulation) {
@@ -63,7 +63,7 @@ fn print_table(level: &str, policy: &str, simulation: &Simulation) {
     }
     let average = simulation.revenue.checked_div(simulation.sold).unwrap_or(0);
     println!("{level}, {policy}: {} sold for {} in total, {average} on average", simulation.sold, simulation.revenue);
-    if simulation.cut {
+    if simulation.truncated {
         eprintln!("the simulation stopped after {STEPS_MAX} steps; the rest of the record was ignored");
     }
 }

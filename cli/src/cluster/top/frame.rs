@@ -30,7 +30,7 @@ pub struct Frame {
 struct NodeLine {
     node: u64,
     shard: String,
-    leads: usize,
+    leader_groups: usize,
     cpu_percent: f64,
     memory_mib: u64,
     requests_per_s: f64,
@@ -92,10 +92,10 @@ impl Frame {
     pub fn json(&self) -> Value {
         let nodes = self.nodes.iter().map(|line| {
             json!({
-                "node": line.node, "leads": line.leads, "cpu_percent": round(line.cpu_percent), "memory_mib": line.memory_mib,
-                "requests_per_s": round(line.requests_per_s), "live_sockets": line.sockets, "search_lag": line.search_lag,
-                "queue": line.queue, "writable": line.is_writable, "version": line.version, "feature_level": line.levels.0,
-                "feature_level_supported": line.levels.1, "shard": line.shard,
+                "node": line.node, "leader_groups": line.leader_groups, "cpu_percent": round(line.cpu_percent),
+                "memory_mib": line.memory_mib, "requests_per_s": round(line.requests_per_s), "live_sockets": line.sockets,
+                "search_lag": line.search_lag, "queue": line.queue, "writable": line.is_writable, "version": line.version,
+                "feature_level": line.levels.0, "feature_level_supported": line.levels.1, "shard": line.shard,
             })
         });
         let groups = self.groups.iter().map(|line| {
@@ -156,7 +156,7 @@ impl Frame {
 impl NodeLine {
     fn cells(&self) -> Vec<String> {
         let numbers = [
-            self.leads.to_string(),
+            self.leader_groups.to_string(),
             format!("{:.0}", self.cpu_percent),
             self.memory_mib.to_string(),
             format!("{:.0}", self.requests_per_s),
@@ -187,10 +187,10 @@ fn node_line(old: Option<&Sample>, new: &Sample) -> NodeLine {
     NodeLine {
         node: new.node.node,
         shard: new.node.shard.clone(),
-        leads: new.node.groups.iter().filter(|group| group.role == "leader").count(),
-        cpu_percent: rate("process_cpu_seconds") * 100.0,
+        leader_groups: new.node.groups.iter().filter(|group| group.role == "leader").count(),
+        cpu_percent: rate("process_cpu_seconds_total") * 100.0,
         memory_mib: new.node.memory_bytes >> 20,
-        requests_per_s: rate("http_answers_total"),
+        requests_per_s: rate("http_responses_total"),
         sockets: new.sum("live_sockets") as u64,
         search_lag: new.sum("search_lag_entries") as u64,
         queue: new.sum("log_queued_entries") as u64,
@@ -303,7 +303,7 @@ mod tests {
         assert_eq!((&frame["commits_per_s"], &frame["sold_per_s"], &frame["commit_p99_ms"]), (&json!(10.0), &json!(20.0), &json!(20.0)));
         let group = &frame["groups"][1];
         assert_eq!((&group["leader"], &group["lag"], &group["waiting"], &group["applied"]), (&json!(2), &json!(3), &json!(4), &json!(20)));
-        assert_eq!(frame["nodes"][1]["leads"], 1);
+        assert_eq!(frame["nodes"][1]["leader_groups"], 1);
     }
 
     #[test]

@@ -41,7 +41,7 @@ fn each_change_of_orders_and_tickets_queues_one_notice() {
     assert_eq!(deliver(&mut ledger, vec![ticket(ADA, 10, 2, false)]), [], "an offer changes its code");
     let given = vec![moved(ticket(ADA, 10, 3, false)), ticket(BOB, 10, 3, false)];
     assert_eq!(deliver(&mut ledger, given), [(ADA, News::Given(ticket_id(10))), (BOB, News::Received(ticket_id(10)))]);
-    let back = vec![bought(ADA, 2, OrderState::PartRefunded, 12_500), ticket(BOB, 10, 4, true)];
+    let back = vec![bought(ADA, 2, OrderState::PartiallyRefunded, 12_500), ticket(BOB, 10, 4, true)];
     assert_eq!(deliver(&mut ledger, back), [(ADA, News::Refunded { order: id, amount: 12_500 }), (BOB, News::Lost(ticket_id(10)))]);
     let back = vec![bought(ADA, 3, OrderState::Refunded, 25_000), ticket(ADA, 11, 2, true)];
     assert_eq!(deliver(&mut ledger, back), [(ADA, News::Refunded { order: id, amount: 12_500 })]);

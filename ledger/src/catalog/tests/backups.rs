@@ -22,7 +22,7 @@ fn ask(request: u128, backup: u128) -> CatalogCommand {
 fn note(backup: u128, failure: &str) -> CatalogCommand {
     CatalogCommand::BackupStatus(BackupCommand::Note(BackupNote {
         backup: BackupId(backup),
-        began_at: Timestamp(5),
+        started_at: Timestamp(5),
         ended_at: Timestamp(9),
         node: 2,
         bytes: 77,

@@ -32,7 +32,7 @@ fn hook(id: u128, version: u64) -> Webhook {
         secret_epoch: 9,
         old_secret_until: Timestamp(9),
         created_at: Timestamp(9),
-        given_up_at: Some(Timestamp(9)),
+        disabled_at: Some(Timestamp(9)),
         version,
         set_at: Timestamp(0),
         untold: None,
@@ -62,8 +62,8 @@ fn report(from: u64, to: u64, failed: bool) -> CatalogCommand {
     CatalogCommand::Webhook(WebhookCommand::Report(WebhookReport { webhook: WebhookId(1), from, to, deliveries, next_try }))
 }
 
-fn told(given_up_at: u64) -> CatalogCommand {
-    CatalogCommand::Webhook(WebhookCommand::Told { webhook: WebhookId(1), given_up_at: Timestamp(given_up_at) })
+fn told(disabled_at: u64) -> CatalogCommand {
+    CatalogCommand::Webhook(WebhookCommand::Told { webhook: WebhookId(1), disabled_at: Timestamp(disabled_at) })
 }
 
 fn asked(number: u128, what: u8, id: u128) -> CatalogCommand {
@@ -104,7 +104,7 @@ fn fields_set_by_the_ledger_cannot_be_written() {
     assert_eq!(apply(&mut ledger, 10, &put(1, hook(1, 0))), "stored 1 v1");
     assert_eq!(apply(&mut ledger, 11, &put(1, hook(1, 0))), "again stored 1 v1");
     let made = ledger.webhooks().get(WebhookId(1)).unwrap();
-    assert_eq!((made.secret_epoch, made.old_secret_until.0, made.created_at.0, made.given_up_at), (1, 0, 10, None));
+    assert_eq!((made.secret_epoch, made.old_secret_until.0, made.created_at.0, made.disabled_at), (1, 0, 10, None));
     assert_eq!(apply(&mut ledger, 12, &asked(2, 0, 1)), "stored 1 v2");
     let rotated = ledger.webhooks().get(WebhookId(1)).unwrap();
     assert_eq!((rotated.secret_epoch, rotated.old_secret_until), (2, Timestamp(12).plus(OLD_SECRET_FOR)));
@@ -171,7 +171,7 @@ fn a_webhook_that_fails_for_three_days_is_disabled_until_its_owner_enables_it() 
     assert!(ledger.webhooks().get(WebhookId(1)).unwrap().active);
     apply(&mut ledger, late, &report(5, 5, true));
     let given_up = ledger.webhooks().get(WebhookId(1)).unwrap();
-    assert_eq!((given_up.active, given_up.given_up_at, given_up.version), (false, Some(Timestamp(late)), 2));
+    assert_eq!((given_up.active, given_up.disabled_at, given_up.version), (false, Some(Timestamp(late)), 2));
     assert!(ledger.webhooks().unannounced().eq([given_up]), "the owner must get an e-mail");
     apply(&mut ledger, late, &told(late - 1));
     assert_eq!(ledger.webhooks().unannounced().count(), 1, "that was about an earlier time");
@@ -179,7 +179,7 @@ fn a_webhook_that_fails_for_three_days_is_disabled_until_its_owner_enables_it() 
     assert_eq!(ledger.webhooks().unannounced().count(), 0);
     apply(&mut ledger, late + 1, &put(3, hook(1, 2)));
     let again = ledger.webhooks().get(WebhookId(1)).unwrap();
-    assert_eq!((again.active, again.given_up_at), (true, None));
+    assert_eq!((again.active, again.disabled_at), (true, None));
     assert_eq!(cursor(ledger.webhooks()), (5, 0, 0, 1), "tried at once, from where it was");
 }
 

@@ -194,7 +194,7 @@ impl Order {
         } else if !self.has_valid_ticket() {
             OrderState::Refunded
         } else if self.refunded > 0 || self.tickets.iter().any(|ticket| ticket.void) {
-            OrderState::PartRefunded
+            OrderState::PartiallyRefunded
         } else {
             OrderState::Confirmed
         }

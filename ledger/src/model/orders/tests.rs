@@ -10,7 +10,7 @@ fn attempt(state: AttemptState) -> Attempt {
     Attempt {
         id: AttemptId(1),
         state,
-        begun_at: Timestamp(0),
+        started_at: Timestamp(0),
         begun: Steady(0),
         method: "tok".into(),
         code: "".into(),

@@ -36,7 +36,7 @@ pub struct Simulation {
     /// The number of places sold, including those that were refunded later.
     pub sold: u64,
     /// Whether the simulation stopped early, because it reached the limit of steps.
-    pub cut: bool,
+    pub truncated: bool,
 }
 
 /// Simulates the prices of a level. `course` has the sales in order of time; between two points they are interpolated linearly. Under a
@@ -64,7 +64,7 @@ pub fn simulate(policy: &Policy, price: u64, capacity: u32, course: &[SalePoint]
                     break;
                 }
                 if steps >= steps_max {
-                    run.out.cut = true;
+                    run.out.truncated = true;
                     return run.out;
                 }
                 steps += 1;
@@ -109,7 +109,7 @@ impl Run<'_> {
             sold_before: self.stepped.sold,
             since: self.stepped.at,
             held: now.held,
-            smooth_before: self.smooth,
+            smoothed_held_before: self.smooth,
         };
         let step = demand.step(self.price, now.at, &inputs);
         (self.smooth, self.stepped) = (step.smooth, now);

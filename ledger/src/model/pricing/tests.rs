@@ -28,7 +28,7 @@ fn demand() -> Demand {
 }
 
 fn inputs(sold: u32, held: u32) -> Inputs {
-    Inputs { capacity: 1000, sold, sold_before: 0, since: seconds(0), held, smooth_before: 0 }
+    Inputs { capacity: 1000, sold, sold_before: 0, since: seconds(0), held, smoothed_held_before: 0 }
 }
 
 #[test]
@@ -63,12 +63,12 @@ fn known_steps() {
 
 #[test]
 fn held_places_count_gradually() {
-    let mut smooth_before = 0;
+    let mut smoothed_held_before = 0;
     let smooth: Vec<u64> = (0..5)
         .map(|round| {
-            let inputs = Inputs { held: if round < 3 { 8 } else { 0 }, smooth_before, ..inputs(0, 0) };
-            smooth_before = inputs.smooth();
-            smooth_before
+            let inputs = Inputs { held: if round < 3 { 8 } else { 0 }, smoothed_held_before, ..inputs(0, 0) };
+            smoothed_held_before = inputs.smooth();
+            smoothed_held_before
         })
         .collect();
     assert_eq!(smooth, [2000, 3500, 4625, 3468, 2601]);
@@ -167,13 +167,13 @@ fn a_simulation_takes_the_steps_of_a_sale() {
     let steady: Vec<SalePoint> = vec![point(0, 0), point(1000, 1000)];
     let policy = Policy::Demand(demand());
     let even = simulate(&policy, 5000, 1000, &steady, 1000);
-    assert_eq!((even.prices.len(), even.revenue, even.sold, even.cut), (1, 5_000_000, 1000, false));
+    assert_eq!((even.prices.len(), even.revenue, even.sold, even.truncated), (1, 5_000_000, 1000, false));
     let fast = simulate(&policy, 5000, 1000, &[point(0, 0), point(20, 200), point(1000, 200)], 1000);
     let prices: Vec<(u64, u64)> = fast.prices.iter().map(|one| ((one.at.0 - START) / 1_000_000, one.price)).collect();
     assert_eq!(prices[..3], [(0, 5000), (10, 5450), (20, 5950)]);
     assert!(prices.iter().all(|&(_, price)| (4000..=9000).contains(&price)) && prices.last().is_some_and(|last| last.1 == 4000));
     assert_eq!((fast.revenue, fast.sold), (100 * 5000 + 100 * 5450, 200));
-    assert!(simulate(&policy, 5000, 1000, &steady, 3).cut);
+    assert!(simulate(&policy, 5000, 1000, &steady, 3).truncated);
     let tiers = Policy::Tiers(vec![Tier { places: 10, price: 50 }, Tier { places: 0, price: 80 }]);
     let tiered = simulate(&tiers, 50, 100, &[point(0, 0), point(1, 10), point(2, 15), point(3, 5)], 0);
     assert_eq!((tiered.revenue, tiered.prices.iter().map(|one| one.price).collect::<Vec<_>>()), (10 * 50 + 5 * 80, vec![50, 80, 50]));
@@ -189,13 +189,13 @@ fn any_demand() -> impl Strategy<Value = Demand> {
 }
 
 fn any_inputs() -> impl Strategy<Value = Inputs> {
-    any::<(u32, u32, u32, u64, u32, u64)>().prop_map(|(capacity, sold, sold_before, since, held, smooth_before)| Inputs {
+    any::<(u32, u32, u32, u64, u32, u64)>().prop_map(|(capacity, sold, sold_before, since, held, smoothed_held_before)| Inputs {
         capacity,
         sold,
         sold_before,
         since: Timestamp(since),
         held,
-        smooth_before,
+        smoothed_held_before,
     })
 }
 
@@ -230,8 +230,8 @@ proptest! {
     }
 
     #[test]
-    fn one_account_changes_the_share_by_at_most_its_weight(sold in 0_u32..900, held in 0_u32..90, smooth_before in 0_u64..90_000) {
-        let quiet = Inputs { held, smooth_before, ..inputs(sold, 0) };
+    fn one_account_changes_the_share_by_at_most_its_weight(sold in 0_u32..900, held in 0_u32..90, smoothed_held_before in 0_u64..90_000) {
+        let quiet = Inputs { held, smoothed_held_before, ..inputs(sold, 0) };
         let loud = Inputs { held: held + HELD_WEIGHT, ..quiet };
         prop_assert!(loud.share() - quiet.share() <= u64::from(HELD_WEIGHT) * PPM / 1000);
     }

@@ -106,7 +106,7 @@ impl SeatLedger {
     pub(super) fn absent(&self, event: EventId, command: &SeatCommand) -> Rejection {
         match (self.stubs.archived(event), command) {
             (None, _) => not_found("event"),
-            (Some(stub), SeatCommand::Hold { .. }) => Rejection::SaleNotOn { state: stub.final_state(), opens_at: None },
+            (Some(stub), SeatCommand::Hold { .. }) => Rejection::SaleNotOpen { state: stub.final_state(), opens_at: None },
             (Some(_), _) => Rejection::Archived,
         }
     }

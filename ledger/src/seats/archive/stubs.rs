@@ -87,7 +87,7 @@ impl Stub {
             opens_at: None,
             has_queue: self.has_queue,
             prices: Vec::new(),
-            has_moving_prices: false,
+            has_dynamic_pricing: false,
         }
     }
 

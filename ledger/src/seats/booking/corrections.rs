@@ -73,7 +73,7 @@ impl Transaction<'_> {
     /// Adds places to an area, or removes free ones.
     pub(crate) fn set_capacity(&mut self, area: AreaIndex, capacity: u32) -> Result<SeatOutcome, Rejection> {
         if self.sale.head.state == SaleState::Cancelled {
-            return Err(Rejection::SaleMove { state: SaleState::Cancelled });
+            return Err(Rejection::InvalidSaleTransition { state: SaleState::Cancelled });
         }
         let cell = *self.sale.areas.get(usize::from(area.0)).ok_or_else(|| not_found("area"))?;
         let taken = cell.capacity.saturating_sub(cell.available);

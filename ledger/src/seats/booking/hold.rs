@@ -131,8 +131,8 @@ impl Transaction<'_> {
     /// Fails if the event is cancelled, or `end` has passed.
     fn check_not_over(&self, end: Option<Timestamp>) -> Result<(), Rejection> {
         match self.sale.head.state {
-            SaleState::Cancelled => Err(Rejection::SaleNotOn { state: SaleState::Cancelled, opens_at: None }),
-            _ if end.is_some_and(|end| end <= self.now.clock) => Err(Rejection::SaleNotOn { state: SaleState::Closed, opens_at: None }),
+            SaleState::Cancelled => Err(Rejection::SaleNotOpen { state: SaleState::Cancelled, opens_at: None }),
+            _ if end.is_some_and(|end| end <= self.now.clock) => Err(Rejection::SaleNotOpen { state: SaleState::Closed, opens_at: None }),
             _ => Ok(()),
         }
     }
@@ -182,7 +182,7 @@ impl Transaction<'_> {
 
     /// The best free seats. Places of an area will do if there are no numbered seats, and with `or_places` also if none of them fit.
     pub(crate) fn best(&mut self, choice: &Choice, of: Option<AllocationIndex>, or_places: bool) -> Result<Picked, Rejection> {
-        let Choice::Best { quantity, section, max_price, split, accessible } = *choice else { return Err(Rejection::NothingFits) };
+        let Choice::Best { quantity, section, max_price, split, accessible } = *choice else { return Err(Rejection::NoMatchingSeats) };
         let levels: Option<Vec<bool>> = max_price.map(|most| self.affordable_levels(most));
         let query = SeatQuery { quantity, section, levels: levels.as_deref(), split, accessible };
         let seating = self.sale.seating.clone();
@@ -194,7 +194,7 @@ impl Transaction<'_> {
             return Ok((seats, Vec::new()));
         }
         let area = if or_places || seating.seat_count() == 0 { self.best_area(&query, of) } else { None };
-        Ok((Vec::new(), alloc::vec![(area.ok_or(Rejection::NothingFits)?, quantity)]))
+        Ok((Vec::new(), alloc::vec![(area.ok_or(Rejection::NoMatchingSeats)?, quantity)]))
     }
 
     /// For each level, whether its price is at most `most`.
@@ -231,7 +231,7 @@ impl Transaction<'_> {
 
     /// Refuses users with too many lapsed holds until their waiting time is over.
     pub(crate) fn check_lapses(&self, has: UserCount) -> Result<(), Rejection> {
-        let until = has.lapses.waits_until(self.sale.terms.lapses_max);
+        let until = has.lapses.waits_until(self.sale.terms.abandoned_holds_max);
         match until.filter(|until| *until > self.now.steady) {
             Some(until) => Err(Rejection::TooSoon { retry_at: Some(self.now.moment(until)) }),
             None => Ok(()),

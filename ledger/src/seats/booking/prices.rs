@@ -241,7 +241,7 @@ impl EventSale {
     }
 
     /// Whether a price can change by itself.
-    pub fn has_moving_prices(&self) -> bool {
+    pub fn has_dynamic_pricing(&self) -> bool {
         self.prices.levels.iter().any(|level| level.now.policy != Policy::Fixed)
     }
 
@@ -302,7 +302,7 @@ impl EventSale {
             sold_before: before.map_or(0, |level| level.sold_then),
             since: before.map_or(Timestamp(0), |level| level.stepped_at),
             held: uses.weighted,
-            smooth_before: before.map_or(0, |level| level.smooth),
+            smoothed_held_before: before.map_or(0, |level| level.smooth),
         }
     }
 

@@ -102,7 +102,7 @@ impl Transaction<'_> {
     ) -> Result<SeatOutcome, Rejection> {
         let view = self.sale.price_view(level).ok_or_else(|| not_found("price level"))?;
         if self.sale.head.state == SaleState::Cancelled {
-            return Err(Rejection::SaleMove { state: SaleState::Cancelled });
+            return Err(Rejection::InvalidSaleTransition { state: SaleState::Cancelled });
         }
         let (price, taken) = (policy.opening_price(corrected.unwrap_or(view.price), view.taken), view.taken);
         let (floor, ceiling) = policy.bounds(price);

@@ -26,7 +26,7 @@ impl Transaction<'_> {
             (SaleAction::Pause, OnSale) => Paused,
             (SaleAction::Close, OnSale | Paused) => Closed,
             (SaleAction::Cancel, Published | OnSale | Paused | Closed) => Cancelled,
-            _ => return Err(Rejection::SaleMove { state }),
+            _ => return Err(Rejection::InvalidSaleTransition { state }),
         };
         self.set_sale(next);
         self.sale.waitlist.is_outdated = true;

@@ -15,7 +15,9 @@ pub(super) fn check(sale: &EventSale, order: &Order) -> Check {
     match order.state {
         OrderState::AwaitingPayment | OrderState::Failed => check_unpaid(sale, order),
         OrderState::Cancelled => check_cancelled(order),
-        OrderState::Confirmed | OrderState::PartRefunded | OrderState::Refunded | OrderState::ChargedBack => check_confirmed(sale, order),
+        OrderState::Confirmed | OrderState::PartiallyRefunded | OrderState::Refunded | OrderState::ChargedBack => {
+            check_confirmed(sale, order)
+        }
     }
 }
 

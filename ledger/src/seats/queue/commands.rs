@@ -91,7 +91,7 @@ impl Transaction<'_> {
 
     fn check_sale_not_over(&self) -> Result<(), Rejection> {
         match self.sale.head.state {
-            state @ (SaleState::Closed | SaleState::Cancelled) => Err(Rejection::SaleNotOn { state, opens_at: None }),
+            state @ (SaleState::Closed | SaleState::Cancelled) => Err(Rejection::SaleNotOpen { state, opens_at: None }),
             _ => Ok(()),
         }
     }
@@ -184,7 +184,7 @@ impl Transaction<'_> {
             return Err(refused(QueueReason::Paused));
         }
         if number >= queue.list.count() || queue.is_used_up(person, number) {
-            return Err(refused(QueueReason::JoinAgain));
+            return Err(refused(QueueReason::NotInQueue));
         }
         if !queue.may_enter(person, number) {
             return Err(refused(QueueReason::NotYourTurn));

@@ -62,7 +62,7 @@ fn actions_of_staff_are_recorded_once() {
     let noted = audit::page(ledger.audit(), None, 10);
     let seen: Vec<_> = noted.iter().map(|entry| (entry.action, &*entry.detail)).collect();
     let expected = [
-        (AuditAction::SaleMoved, "pause"),
+        (AuditAction::SaleStateChanged, "pause"),
         (AuditAction::SeatsBlocked, "block 1 seats: broken"),
         (AuditAction::OrderRefunded, "0.01 EUR for the order: broken"),
     ];
@@ -81,13 +81,13 @@ fn an_audited_command_holds_no_other() {
     assert!(matches!(SeatLedger::decode_command(&SeatLedger::encode_command(&nested)), Err(CodecError::Broken(_))));
 }
 
-/// The time between `begun_at` and `decided_at` is how long the seats were pinned.
+/// The time between `started_at` and `decided_at` is how long the seats were pinned.
 #[test]
 fn an_attempt_knows_when_it_was_decided() {
     let ledger = lived_through(scenario().len());
     let attempts = |number| ledger.order(EVENT, order_id(number)).unwrap().order.attempts;
     let times =
-        |attempts: Vec<crate::model::orders::Attempt>| attempts.iter().map(|one| (one.begun_at.0, one.decided_at.0)).collect::<Vec<_>>();
+        |attempts: Vec<crate::model::orders::Attempt>| attempts.iter().map(|one| (one.started_at.0, one.decided_at.0)).collect::<Vec<_>>();
     assert_eq!(times(attempts(1)), [(5_000_000, 6_000_000)]);
     assert_eq!(times(attempts(2))[0], (9_000_000, 11_000_000));
 }

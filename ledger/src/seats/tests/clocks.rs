@@ -76,7 +76,7 @@ fn a_sale_opens_by_the_clock_and_never_early() {
     let opens_at = Some(Timestamp(5 * HOUR_US));
     let mut ledger = opened(SaleTerms { opens_at, ..terms() });
     let early = apply(&mut ledger, standing(3, -8), &hold(1, &[0, 1], &[]));
-    assert!(matches!(early, SeatOutcome::Rejected(Rejection::SaleNotOn { .. })), "it is one o'clock, whatever the log says: {early:?}");
+    assert!(matches!(early, SeatOutcome::Rejected(Rejection::SaleNotOpen { .. })), "it is one o'clock, whatever the log says: {early:?}");
     assert!(matches!(apply(&mut ledger, standing(3, -4), &hold(2, &[0, 1], &[])), SeatOutcome::Hold(_)));
 }
 

@@ -79,7 +79,7 @@ mod tests {
             secret_epoch: 1,
             old_secret_until: Timestamp(0),
             created_at: Timestamp(0),
-            given_up_at: None,
+            disabled_at: None,
             version: 1,
             set_at: Timestamp(0),
             untold: None,

@@ -3,7 +3,7 @@
 
 use std::fmt::{self, Write as _};
 
-use boxoffice_api::backend::{About, CommandView, EntryView};
+use boxoffice_api::backend::{CommandDetail, CommandView, EntryView};
 use boxoffice_api::wire::Rfc3339;
 use boxoffice_cluster_config::groups::GroupKind;
 use boxoffice_ledger::accounts::AccountLedger;
@@ -240,7 +240,7 @@ fn joined(ids: &[impl fmt::Display]) -> String {
 /// Describes an audited command, with its caller.
 fn of_audited<C>(audited: &Audited<C>, of: impl Fn(&C) -> CommandView) -> CommandView {
     let mut view = of(&audited.command);
-    view.about.push(About { name: "asked_by", value: audited.actor.to_string() });
+    view.about.push(CommandDetail { name: "asked_by", value: audited.actor.to_string() });
     view
 }
 
@@ -253,7 +253,7 @@ fn nested(kind: &str, command: &impl fmt::Debug, about: Pairs) -> CommandView {
 }
 
 fn view(name: String, about: Pairs) -> CommandView {
-    CommandView { name, about: about.into_iter().map(|(name, value)| About { name, value }).collect() }
+    CommandView { name, about: about.into_iter().map(|(name, value)| CommandDetail { name, value }).collect() }
 }
 
 /// The name of an enum's variant in snake case. Only the first word of the `Debug` output is used, and none of its values.
@@ -289,7 +289,7 @@ mod tests {
     const REQUEST: Request = Request { id: RequestId(1), fingerprint: 2 };
 
     fn text(view: &CommandView) -> String {
-        let about: Vec<String> = view.about.iter().map(|About { name, value }| format!("{name}={value}")).collect();
+        let about: Vec<String> = view.about.iter().map(|CommandDetail { name, value }| format!("{name}={value}")).collect();
         format!("{} {}", view.name, about.join(" ")).trim_end().to_owned()
     }
 
@@ -320,7 +320,7 @@ mod tests {
         };
         let asked = SeatCommand::Audited(asked);
         assert_eq!(of_seats(&asked).name, "refund_next");
-        assert_eq!(of_seats(&asked).about.last(), Some(&About { name: "asked_by", value: user.to_string() }));
+        assert_eq!(of_seats(&asked).about.last(), Some(&CommandDetail { name: "asked_by", value: user.to_string() }));
         assert_eq!(view::<SeatLedger>(GroupKind::Events, &SeatCommand::Pulse), "pulse");
         assert_eq!(
             view::<CatalogLedger>(GroupKind::Catalog, &CatalogCommand::Provisioned { event, terms: 0, summary: None }),

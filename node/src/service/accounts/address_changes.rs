@@ -55,9 +55,9 @@ impl Service {
         if self.credentials.read(Kind::Address, token).is_some() {
             return self.own_email(cx, caller, token).await;
         }
-        let user = self.credentials.read(Kind::Email, token).ok_or(Failure::LinkOver)?.user;
+        let user = self.credentials.read(Kind::Email, token).ok_or(Failure::LinkExpired)?.user;
         if user != caller.user {
-            return Err(Failure::LinkOver);
+            return Err(Failure::LinkExpired);
         }
         let command = EmailCommand::Confirm { token: self.credentials.hash(token) };
         done_by_link(self.write_account(cx, user, &AccountCommand::Email { user, command }).await?)?;
@@ -67,7 +67,7 @@ impl Service {
     async fn own_email(&self, cx: Context, caller: Caller, token: &str) -> BackendResult<backend::Account> {
         let account = self.account_now(cx, caller.user).await?.ok_or(Failure::NotFound("user"))?;
         if !self.credentials.proves_address(token, &account.email, self.clock().0 / 1000) {
-            return Err(Failure::LinkOver);
+            return Err(Failure::LinkExpired);
         }
         let command = EmailCommand::Own { email: account.email.to_string() };
         self.email_step(cx, self.user_group(caller.user), caller.user, command).await?;
@@ -87,9 +87,9 @@ impl Service {
         token: &str,
         new: String,
     ) -> BackendResult<Written<String>> {
-        let Named { user, object } = self.credentials.read(Kind::Undo, token).ok_or(Failure::LinkOver)?;
-        let link = u64::try_from(object).map_err(|_| Failure::LinkOver)?;
-        let account = self.account_now(cx, user).await?.ok_or(Failure::LinkOver)?;
+        let Named { user, object } = self.credentials.read(Kind::Undo, token).ok_or(Failure::LinkExpired)?;
+        let link = u64::try_from(object).map_err(|_| Failure::LinkExpired)?;
+        let account = self.account_now(cx, user).await?.ok_or(Failure::LinkExpired)?;
         // A retry finds the new password in place, and the link used.
         let is_unused = account.undoable_changes(self.clock()).any(|former| former.link == link);
         if is_unused && self.accounts.passwords.verify(new.clone(), Some(account.password_hash.clone())).await? {

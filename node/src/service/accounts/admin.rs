@@ -55,13 +55,13 @@ impl Service {
         new: NewAccount,
     ) -> BackendResult<Written<backend::Account>> {
         if !self.credentials.is_first_admin(token) {
-            return Err(Failure::LinkOver);
+            return Err(Failure::LinkExpired);
         }
         let (first, is_over) = self.first_admin(cx).await?;
         let known = self.account_at(cx, &new.email).await?;
         let is_theirs = first.is_some() && first == known.as_ref().map(|account| account.id);
         if (first.is_some() || is_over) && !is_theirs {
-            return Err(Failure::LinkOver);
+            return Err(Failure::LinkExpired);
         }
         let account = match known {
             Some(account) => account_view(&self.with_password(Some(account), new.password).await?),
@@ -75,13 +75,13 @@ impl Service {
                 .end_claim(WriteContext { cx, caller, request: end })
                 .await?
                 .map(|applied| applied.written(account))
-                .ok_or(Failure::LinkOver);
+                .ok_or(Failure::LinkExpired);
         }
         let claim = AccountCommand::Audited(audited(cx, caller, AccountCommand::Cluster(ClusterCommand::Claim { user })));
         let applied = self.write::<AccountLedger>(cx, self.home_group(), &claim).await?;
         match applied.outcome {
             AccountOutcome::Done => {}
-            AccountOutcome::Rejected(Rejection::WrongState { .. }) => return Err(Failure::LinkOver),
+            AccountOutcome::Rejected(Rejection::WrongState { .. }) => return Err(Failure::LinkExpired),
             AccountOutcome::Rejected(rejection) => return refused(rejection, applied.revision, applied.replayed),
             _ => return Err(Failure::Unknown),
         }

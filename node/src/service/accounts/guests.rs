@@ -69,14 +69,14 @@ impl Guests for Service {
     async fn open_guest_link(&self, cx: Context, token: &str, visitor: Visitor) -> BackendResult<OpenedSession> {
         let account = self.guest_of_link(cx, token).await?;
         if account.heir.is_some() {
-            return Err(Failure::LinkOver);
+            return Err(Failure::LinkExpired);
         }
         self.guest_session(cx, account_view(&account), visitor).await
     }
 
     async fn claim_guest(&self, cx: Context, request: Request, token: &str, password: String) -> BackendResult<Written<()>> {
-        let user = self.credentials.read(Kind::Guest, token).ok_or(Failure::LinkOver)?.user;
-        let account = self.account_now(cx, user).await?.ok_or(Failure::LinkOver)?;
+        let user = self.credentials.read(Kind::Guest, token).ok_or(Failure::LinkExpired)?.user;
+        let account = self.account_now(cx, user).await?.ok_or(Failure::LinkExpired)?;
         let hash = self.hash_new_password(&account, password).await?;
         let is_retry = self.ask_user(linearizable(cx), user).reply_exists(request).await?.value;
         // By the time of a retry the account is not a guest any more, so only the first request checks the link.
@@ -95,7 +95,7 @@ impl Guests for Service {
         let guest = self.guest_of_link(cx, token).await?;
         let own = self.account_now(cx, caller.user).await?.ok_or(Failure::NotFound("user"))?;
         if own.email != guest.email || own.role == Role::Guest {
-            return Err(Failure::LinkOver);
+            return Err(Failure::LinkExpired);
         }
         let command = GuestCommand::HandOver { token: self.credentials.hash(token), heir: own.id };
         done_by_link(self.write_account(cx, guest.id, &AccountCommand::Guest { user: guest.id, command }).await?)?;
@@ -186,9 +186,9 @@ impl Service {
 
     /// The guest of a mailed link, confirmed by a quorum.
     async fn guest_of_link(&self, cx: Context, token: &str) -> BackendResult<Account> {
-        let user = self.credentials.read(Kind::Guest, token).ok_or(Failure::LinkOver)?.user;
+        let user = self.credentials.read(Kind::Guest, token).ok_or(Failure::LinkExpired)?.user;
         let (account, Now { at, .. }) = self.ask_user(linearizable(cx), user).account(user).await?.value;
-        account.filter(|account| account.is_guest_link(self.credentials.hash(token), at)).ok_or(Failure::LinkOver)
+        account.filter(|account| account.is_guest_link(self.credentials.hash(token), at)).ok_or(Failure::LinkExpired)
     }
 
     pub async fn guest_write(&self, cx: Context, user: UserId, command: GuestCommand) -> BackendResult<()> {
@@ -203,13 +203,13 @@ impl Service {
         let user = account.user;
         let session = SessionId::new(new_id::now_ms(), user.slot(), new_id::entropy());
         let refresh_token = self.credentials.draw(Kind::Refresh, Named { user, object: session.0 });
-        let Visitor { address, agent, .. } = visitor;
+        let Visitor { address, user_agent: agent, .. } = visitor;
         let token = self.credentials.hash(&refresh_token);
         let command = SessionCommand::Open { session, version: account.version, token, address, agent };
         let applied = self.write_account(cx, user, &AccountCommand::Session { user, command }).await?;
         match applied.outcome {
             AccountOutcome::Done => Ok(OpenedSession { account, session, refresh_token, device: None }),
-            AccountOutcome::Rejected(Rejection::VersionMismatch { .. } | Rejection::NotFound { .. }) => Err(Failure::LinkOver),
+            AccountOutcome::Rejected(Rejection::VersionMismatch { .. } | Rejection::NotFound { .. }) => Err(Failure::LinkExpired),
             AccountOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
             _ => Err(Failure::Unknown),
         }

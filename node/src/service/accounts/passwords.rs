@@ -35,8 +35,8 @@ impl Service {
 
     /// Sets a new password, given the token of a mailed link.
     pub(super) async fn reset_password(&self, cx: Context, request: Request, token: &str, new: String) -> BackendResult<Written<String>> {
-        let user = self.credentials.read(Kind::Reset, token).ok_or(Failure::LinkOver)?.user;
-        let account = self.account_now(cx, user).await?.ok_or(Failure::LinkOver)?;
+        let user = self.credentials.read(Kind::Reset, token).ok_or(Failure::LinkExpired)?.user;
+        let account = self.account_now(cx, user).await?.ok_or(Failure::LinkExpired)?;
         let hash = self.hash_new_password(&account, new).await?;
         let command = PasswordCommand::Reset { request, token: self.credentials.hash(token), hash };
         self.recover_account(cx, &account, &AccountCommand::Password { user, command }).await
@@ -75,7 +75,7 @@ impl Service {
 /// The outcome of a command that a mailed link authorises.
 pub(in crate::service) fn done_by_link(applied: Applied<AccountOutcome>) -> BackendResult<Written<()>> {
     match &applied.outcome {
-        AccountOutcome::Rejected(Rejection::NotFound { .. }) => Err(Failure::LinkOver),
+        AccountOutcome::Rejected(Rejection::NotFound { .. }) => Err(Failure::LinkExpired),
         AccountOutcome::Rejected(rejection) => refused(rejection.clone(), applied.revision, applied.replayed),
         _ => Ok(applied.written(())),
     }

@@ -24,7 +24,7 @@ impl Service {
         let session = SessionId::new(new_id::now_ms(), account.id.slot(), new_id::entropy());
         let refresh_token = self.credentials.draw(Kind::Refresh, Named { user: account.id, object: session.0 });
         let token = self.credentials.hash(&refresh_token);
-        let Visitor { address, agent, device } = visitor;
+        let Visitor { address, user_agent: agent, device } = visitor;
         let command = SessionCommand::Open { session, version: account.version, token, address, agent };
         let applied = self.write_account(cx, account.id, &AccountCommand::Session { user: account.id, command }).await?;
         match applied.outcome {
@@ -163,7 +163,7 @@ fn view(session: &Session, current: Option<SessionId>) -> SessionView {
         last_used_at: Rfc3339(session.used_at),
         expires_at: Rfc3339(session.used_at.plus(SESSION_TTL)),
         address: session.address.clone(),
-        agent: session.agent.clone(),
+        user_agent: session.agent.clone(),
         current: current == Some(session.id),
     }
 }

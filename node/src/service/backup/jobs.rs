@@ -33,7 +33,7 @@ impl super::State {
         }
     }
 
-    fn is_own_disk(&self) -> bool {
+    fn is_local_disk(&self) -> bool {
         self.config.s3.is_none() && self.config.dir.is_none()
     }
 }
@@ -60,18 +60,18 @@ impl Backups for Service {
         let Read { value: backup_status, revision, age_ms } =
             self.read(cx, &self.replicas.catalog, |catalog| catalog.backup_status().clone()).await?;
         let (config, now) = (&self.backup.config, self.backup.status.now());
-        let every_us = u64::from(config.every_hours) * 3_600_000_000;
-        let last_at = backup_status.last.as_ref().map(|last| last.began_at);
+        let every_us = u64::from(config.interval_hours) * 3_600_000_000;
+        let last_at = backup_status.last.as_ref().map(|last| last.started_at);
         let value = BackupStatus {
             enabled: config.enabled,
             target: self.backup.target(),
-            on_own_disk: self.backup.is_own_disk() || now.is_dir_on_own_disk,
+            on_local_disk: self.backup.is_local_disk() || now.is_dir_on_local_disk,
             encrypted: config.key_file.is_some(),
-            every_hours: config.every_hours,
-            ship_seconds: config.ship_seconds,
+            interval_hours: config.interval_hours,
+            ship_interval_s: config.ship_interval_s,
             keep: config.keep,
             next_at: last_at.filter(|_| config.enabled).map(|at| Rfc3339(Timestamp(at.0.saturating_add(every_us)))),
-            asked: backup_status.asked.map(Text),
+            requested: backup_status.asked.map(Text),
             running: now.running.map(run_of),
             last: backup_status.last.map(BackupView::ended),
             failed: backup_status.failed.map(BackupView::ended),
@@ -87,7 +87,7 @@ impl Backups for Service {
             self.read(cx, &self.replicas.catalog, |catalog| catalog.backup_status().clone()).await?;
         let running = self.backup.status.now().running.filter(|running| running.backup == backup).map(run_of);
         let ended = || backup_status.last.into_iter().chain(backup_status.failed).find(|note| note.backup == backup).map(BackupView::ended);
-        let was_asked = || backup_status.asked.filter(|id| *id == backup).map(BackupView::asked);
+        let was_asked = || backup_status.asked.filter(|id| *id == backup).map(BackupView::requested);
         let value = running.or_else(was_asked).or_else(ended).ok_or(Failure::NotFound("backup"))?;
         Ok(Read { value, revision, age_ms })
     }
@@ -148,9 +148,9 @@ impl Service {
         vec![
             Measure::counter("backup_failures", "Full backups and rounds that failed on this node", now.failures),
             Measure::gauge("backup_exists", "1 if a complete full backup exists", f64::from(u8::from(last.is_some()))),
-            Measure::gauge("backup_seconds", "Duration of this node's last full backup", now.took_ms as f64 / 1e3),
-            known("backup_age_seconds", "Age of the last complete full backup", last.map(|last| since(last.began_at.0))),
-            known("backup_bytes", "Size of the backup that this node writes to", added.then_some(now.bytes as f64)),
+            Measure::gauge("backup_duration_seconds", "Duration of this node's last full backup", now.took_ms as f64 / 1e3),
+            known("backup_age_seconds", "Age of the last complete full backup", last.map(|last| since(last.started_at.0))),
+            known("backup_size_bytes", "Size of the backup that this node writes to", added.then_some(now.bytes as f64)),
             known(
                 "backup_lag_seconds",
                 "How much recent history the backup lacks, on the node that writes it",

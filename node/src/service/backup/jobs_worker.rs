@@ -71,7 +71,7 @@ struct ArchiveFiles {
 }
 
 pub async fn run(service: Arc<Service>) {
-    warn_of_own_disk(&service);
+    warn_of_local_disk(&service);
     tokio::join!(watch_dir(&service), lead(Arc::clone(&service)));
 }
 
@@ -90,10 +90,10 @@ async fn watch_dir(service: &Service) {
         if let Some(error) = failure.as_ref().filter(|_| before.dir_failure.is_none()) {
             tracing::error!(error, "backup directory not usable");
         }
-        if is_own && !before.is_dir_on_own_disk {
+        if is_own && !before.is_dir_on_local_disk {
             tracing::warn!(dir = %dir.display(), "backups are on this node's own disk and would be lost with it: mount another");
         }
-        jobs.status.change(|now| (now.dir_failure, now.is_dir_on_own_disk) = (failure, is_own));
+        jobs.status.change(|now| (now.dir_failure, now.is_dir_on_local_disk) = (failure, is_own));
     }
 }
 
@@ -138,11 +138,11 @@ async fn lead(service: Arc<Service>) {
 
 /// Time between two rounds: half of what is configured, so that the configured time holds even if a round is slow or the leader changes.
 fn ship_after(service: &Service) -> Duration {
-    Duration::from_secs(service.backup.config.ship_seconds.into()) / 2
+    Duration::from_secs(service.backup.config.ship_interval_s.into()) / 2
 }
 
 /// By default, backups are on the same disk as the data and would be lost with it. Operators must know that.
-fn warn_of_own_disk(service: &Service) {
+fn warn_of_local_disk(service: &Service) {
     let config = &service.backup.config;
     if config.enabled && config.dir.is_none() && config.s3.is_none() {
         tracing::warn!(
@@ -181,7 +181,7 @@ impl LeaderState {
         if self.chain.is_none() && !self.has_looked {
             self.find_resumable(service).await?;
         }
-        let every_us = u64::from(service.backup.config.every_hours) * 3_600_000_000;
+        let every_us = u64::from(service.backup.config.interval_hours) * 3_600_000_000;
         let is_outdated = self.chain.as_ref().is_none_or(|chain| chain.is_outdated(service.clock().0, every_us));
         if asked.is_some() || self.is_broken || is_outdated {
             return self.make(service, asked).await;
@@ -223,7 +223,7 @@ impl LeaderState {
 
     async fn make(&mut self, service: &Arc<Service>, asked: Option<BackupId>) -> anyhow::Result<()> {
         let Some(target) = &self.target else { return Ok(()) };
-        let (begun, began_at) = (Instant::now(), service.clock());
+        let (begun, started_at) = (Instant::now(), service.clock());
         let backup = match asked {
             Some(backup) => backup,
             None => target.next_id(service.next_backup_id().made_at_ms()).await?,
@@ -239,7 +239,7 @@ impl LeaderState {
         let (bytes, until) = self.chain.as_ref().map_or((0, 0), |chain| (chain.bytes(), chain.until_us()));
         tracing::info!(%backup, bytes, until = format_time(until), ?took, "full backup completed");
         let (node, ended_at, until) = (service.node.0, service.clock(), Timestamp(until));
-        record_result(service, BackupNote { backup, began_at, ended_at, node, bytes, until, failure: String::new() }).await;
+        record_result(service, BackupNote { backup, started_at, ended_at, node, bytes, until, failure: String::new() }).await;
         Ok(())
     }
 
@@ -303,10 +303,10 @@ impl LeaderState {
             now.failure = Some(format!("{error:#}"));
         });
         if let Some(backup) = self.making.take().or(asked) {
-            let (began_at, failure) =
+            let (started_at, failure) =
                 (Timestamp(backup.made_at_ms() * 1000).min(service.clock()), clip(&format!("{error:#}"), FAILURE_BYTES_MAX));
             let (node, ended_at, until) = (service.node.0, service.clock(), Timestamp(0));
-            record_result(service, BackupNote { backup, began_at, ended_at, node, bytes: 0, until, failure }).await;
+            record_result(service, BackupNote { backup, started_at, ended_at, node, bytes: 0, until, failure }).await;
         }
     }
 }

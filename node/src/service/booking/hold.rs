@@ -92,7 +92,7 @@ impl Booking for Service {
         if self.sale_view(event).is_some_and(|sale| sale.stage == SaleStage::Closed) {
             // Held seats can still be paid until the hold expires, but not extended.
             let (revision, _) = self.fresh(cx, self.event_group(event)).await?;
-            return Err(Failure::Rejected(Rejection::SaleNotOn { state: SaleState::Closed, opens_at: None }, revision));
+            return Err(Failure::Rejected(Rejection::SaleNotOpen { state: SaleState::Closed, opens_at: None }, revision));
         }
         let command = SeatCommand::Extend { request, event, hold, actor: Actor::User(caller.user) };
         hold_of(self.write::<SeatLedger>(cx, self.event_group(event), &command).await?)

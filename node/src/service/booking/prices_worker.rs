@@ -40,7 +40,7 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
 /// Price changes of open sales that are due by the cluster's clock. One that is proposed too early is refused, which only costs its entry.
 fn due(ledger: &SeatLedger, now: Timestamp) -> Vec<(EventId, DueStep)> {
     let open = ledger.events().filter(|sale| {
-        sale.has_moving_prices() && sale.state() == SaleState::OnSale && sale.terms().opens_at.is_none_or(|opens_at| opens_at <= now)
+        sale.has_dynamic_pricing() && sale.state() == SaleState::OnSale && sale.terms().opens_at.is_none_or(|opens_at| opens_at <= now)
     });
     let steps = open.flat_map(|sale| sale.due_steps(now).map(|step| (sale.id(), step)).collect::<Vec<_>>());
     steps.filter(|(_, step)| step.at <= now).take(STEPS_MAX).collect()

@@ -83,7 +83,7 @@ impl Service {
             opens_at,
             has_queue,
             prices,
-            has_moving_prices,
+            has_dynamic_pricing,
         } = summary;
         let (stage, until) = SaleStage::at(state, opens_at, self.sale_end(event), self.clock());
         SaleView {
@@ -99,7 +99,7 @@ impl Service {
             seats,
             from_price,
             prices,
-            has_moving_prices,
+            has_dynamic_pricing,
         }
     }
 }

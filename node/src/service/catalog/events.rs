@@ -166,7 +166,7 @@ impl Events for Service {
         let state = match &applied.outcome {
             SeatOutcome::Sale(state) => *state,
             // An earlier request cancelled the sale, but failed before it changed the catalog.
-            SeatOutcome::Rejected(Rejection::SaleMove { state: SaleState::Cancelled }) if cancels => SaleState::Cancelled,
+            SeatOutcome::Rejected(Rejection::InvalidSaleTransition { state: SaleState::Cancelled }) if cancels => SaleState::Cancelled,
             SeatOutcome::Rejected(rejection) => return refused(rejection.clone(), applied.revision, applied.replayed),
             _ => return Err(Failure::Unknown),
         };

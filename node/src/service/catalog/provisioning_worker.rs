@@ -96,7 +96,7 @@ async fn send(service: &Service, event: &Event, command: SeatCommand) -> Result<
     let written = write::<SeatLedger>(service, service.event_group(event.id), &command).await;
     match written.map_err(|_| NO_QUORUM)?.outcome {
         // The sale is open already, or its coordinator has changed its state since.
-        SeatOutcome::Rejected(Rejection::SaleMove { .. }) => Ok(()),
+        SeatOutcome::Rejected(Rejection::InvalidSaleTransition { .. }) => Ok(()),
         SeatOutcome::Rejected(_) => Err("its group refused it"),
         _ => Ok(()),
     }

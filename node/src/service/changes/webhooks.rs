@@ -46,7 +46,7 @@ impl WebhookAdmin for Service {
             secret_epoch: 1,
             old_secret_until: Timestamp(0),
             created_at: Timestamp(0),
-            given_up_at: None,
+            disabled_at: None,
             version: 0,
             set_at: Timestamp(0),
             untold: None,

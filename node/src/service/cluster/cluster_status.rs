@@ -62,7 +62,7 @@ impl Service {
             _ if self.raft.status().groups.iter().any(|group| !group.has_room) => Verdict::DisksFull,
             _ if self.check_open().is_err() => Verdict::Restoring,
             _ if !self.payments.takes_payments() => Verdict::NoPaymentProvider,
-            _ => Verdict::BookingsWork,
+            _ => Verdict::Operational,
         }
     }
 }

@@ -77,7 +77,7 @@ impl Membership for Service {
     }
 
     async fn join_cluster(&self, cx: Context, request: Request, node: u64, level: Level, token: &str) -> BackendResult<Written<Joined>> {
-        self.credentials.read(Kind::Join, token).ok_or(Failure::LinkOver)?;
+        self.credentials.read(Kind::Join, token).ok_or(Failure::LinkExpired)?;
         let token = self.credentials.hash(token);
         self.fresh(Context { freshness: Freshness::Linearizable, ..cx }, CATALOG).await?;
         let is_theirs = |member: &Member| member.invitation.as_ref().is_some_and(|invitation| invitation.token == token);
@@ -87,7 +87,7 @@ impl Membership for Service {
         }
         let command = MemberCommand::Join { request, token, level };
         let (node, applied) = match self.change_registry(cx, None, command).await {
-            Err(Failure::Rejected(Rejection::NotFound { .. }, _)) => return Err(Failure::LinkOver),
+            Err(Failure::Rejected(Rejection::NotFound { .. }, _)) => return Err(Failure::LinkExpired),
             reply => reply?,
         };
         let book = book(&self.replicas.catalog.read()).ok_or(Failure::Unknown)?;
@@ -194,9 +194,9 @@ impl Service {
             since: Rfc3339(member.since),
             expires_at: member.invitation.as_ref().map(|invitation| Rfc3339(invitation.expires_at)),
             reachable: node == self.node.0 || has_responded,
-            leads: count(&|group| group.leader == Some(node)),
-            votes: count(&|group| group.voters.contains(&node)),
-            learns: count(&|group| group.learners.contains(&node)),
+            leader_groups: count(&|group| group.leader == Some(node)),
+            voter_groups: count(&|group| group.voters.contains(&node)),
+            learner_groups: count(&|group| group.learners.contains(&node)),
             note: self.cluster.settling.lock().clone().filter(|_| unsettled),
         }
     }

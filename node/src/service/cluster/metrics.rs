@@ -39,7 +39,7 @@ const GROUP_GAUGES: &[(&str, &str, Number)] = &[
 /// Counters of each group.
 const GROUP_COUNTERS: [(&str, &str, Count); 5] = [
     ("group_leader_changes", "Leader changes seen by this node", |group| group.leader_changes),
-    ("group_reopened", "Restarts of the group's core after it stopped unexpectedly", |group| group.reopened),
+    ("group_restarts", "Restarts of the group's core after it stopped unexpectedly", |group| group.reopened),
     ("group_batches", "Batches that this node committed as leader", |group| group.batches.count()),
     ("group_batched_commands", "Commands in those batches", |group| group.batched),
     ("group_digest_mismatches", "Digest comparisons in which this replica differed from a peer's; needs an operator", |group| {
@@ -85,7 +85,7 @@ impl Service {
                 named(counts.holds()),
             ),
             Measure::counter("tickets_sold", "Tickets issued", counts.sold()),
-            Measure::counter("tickets_void", "Tickets voided by a refund or because their event was cancelled", counts.returned()),
+            Measure::counter("tickets_voided", "Tickets voided by a refund or because their event was cancelled", counts.returned()),
         ]
     }
 
@@ -103,9 +103,9 @@ impl Service {
         self.replicas.events.iter().for_each(|(group, replica)| add(*group, replica.read().requests()));
         self.replicas.users.iter().for_each(|(group, replica)| add(*group, replica.read().requests()));
         vec![
-            Measure::gauges("remembered_requests", "Requests whose first answer is stored for retries", remembered),
+            Measure::gauges("idempotency_keys", "Requests whose first answer is stored for retries", remembered),
             Measure::counters(
-                "requests_forgotten_early",
+                "idempotency_keys_evicted",
                 "Stored answers deleted before they expired, because their table was full",
                 forgotten,
             ),
@@ -136,8 +136,12 @@ impl Service {
             .certificates
             .current()
             .into_iter()
-            .map(|(of, certificate)| Sample { labels: vec![("of", of.to_owned())], value: certificate.seconds_left(now) as f64 });
-        Measure::gauges("certificate_seconds_left", "Remaining validity of each certificate; negative once it has expired", left.collect())
+            .map(|(of, certificate)| Sample { labels: vec![("listener", of.to_owned())], value: certificate.seconds_left(now) as f64 });
+        Measure::gauges(
+            "certificate_remaining_seconds",
+            "Remaining validity of each certificate; negative once it has expired",
+            left.collect(),
+        )
     }
 
     fn of_workers(&self) -> Vec<Measure> {
@@ -215,7 +219,7 @@ fn of_log(status: &NodeStatus) -> Vec<Measure> {
             refused.into(),
         ),
         Measure::gauge("disk_free_bytes", "Free bytes on the disk of the data directory", log.free_bytes as f64),
-        Measure::gauges("setting_differs", "Other nodes on which a setting has another value", differ.collect()),
+        Measure::gauges("setting_mismatches", "Other nodes on which a setting has another value", differ.collect()),
         Measure::gauge("clock_offset_seconds", "This node's clock minus cluster time", status.clock_offset_us as f64 / 1e6),
         Measure::counter("timestamps_refused", "Entries stamped ahead of cluster time, which other groups ignored", status.stamps_refused),
         Measure::gauge("peers_reachable", "Other nodes that responded recently", status.reachable.len() as f64),
@@ -226,7 +230,11 @@ fn of_log(status: &NodeStatus) -> Vec<Measure> {
 fn of_process() -> Vec<Measure> {
     let process = process();
     vec![
-        Measure::gauge("process_cpu_seconds", "Processor time of the process, user and system", process.cpu_us as f64 / 1e6),
+        Measure {
+            name: "process_cpu_seconds",
+            help: "Processor time of the process, user and system",
+            values: Values::FloatCounter(process.cpu_us as f64 / 1e6),
+        },
         Measure::gauge("process_resident_memory_bytes", "Resident memory of the process", process.resident_bytes as f64),
         Measure::gauge("process_open_fds", "Open files and sockets", process.open_files as f64),
         Measure::counter(

@@ -64,15 +64,15 @@ pub async fn run(service: Arc<Service>) {
 
 /// Queues an e-mail to the owner of a webhook that was disabled.
 async fn notify_owner(service: &Service, webhook: &Webhook) -> Option<()> {
-    let given_up_at = webhook.untold?;
-    let request = request(b"boxoffice 2026 webhook disabled", webhook.id.0, &given_up_at.0.to_le_bytes());
+    let disabled_at = webhook.untold?;
+    let request = request(b"boxoffice 2026 webhook disabled", webhook.id.0, &disabled_at.0.to_le_bytes());
     let command = AccountCommand::WebhookDisabled { request, user: webhook.owner, webhook: webhook.id };
     let queued = service.write_account(context(), webhook.owner, &command).await.ok()?;
     if queued.outcome != AccountOutcome::Done {
         return None;
     }
     tracing::warn!(webhook = %webhook.id, "webhook disabled after three days without a successful delivery");
-    let told = CatalogCommand::Webhook(WebhookCommand::Told { webhook: webhook.id, given_up_at });
+    let told = CatalogCommand::Webhook(WebhookCommand::Told { webhook: webhook.id, disabled_at });
     write::<CatalogLedger>(service, CATALOG, &told).await.ok().map(drop)
 }
 

@@ -44,7 +44,7 @@ impl Service {
                 "Age of the oldest unsent e-mail; 0 if there is none",
                 by_queue(|unsent| unsent.age_s),
             ),
-            Measure::counters("email_tries", "Tries of this node to send an e-mail; those that failed are repeated", tries.into()),
+            Measure::counters("email_attempts", "Tries of this node to send an e-mail; those that failed are repeated", tries.into()),
         ];
         all.extend(self.of_webhooks());
         all

@@ -36,7 +36,7 @@ impl Service {
             Measure::counters(
                 "payment_requests_limited",
                 "Requests that the provider refused because there were too many, or that this node delayed while buyers were waiting",
-                labelled("by", [("provider", refused), ("node", late)]),
+                labelled("limiter", [("provider", refused), ("node", late)]),
             ),
             Measure::counter("payment_account_errors", "Requests refused because of our key or account", requests.account_errors),
             Measure::gauge(
@@ -65,7 +65,7 @@ impl Service {
             let ledger = seats.read();
             for attempt in ledger.open_attempts(OPEN_MAX, OPEN_MAX) {
                 let kind = if attempt.attempt.is_live() { 0 } else { 1 + usize::from(attempt.must_cancel) };
-                add(kind, attempt.attempt.begun_at.max(attempt.attempt.decided_at));
+                add(kind, attempt.attempt.started_at.max(attempt.attempt.decided_at));
             }
             ledger.open_refunds(OPEN_MAX).iter().for_each(|open| add(3, open.refund.requested_at));
             ledger.pending_refunds(RefundId(0), OPEN_MAX).iter().for_each(|open| add(4, open.refund.requested_at));

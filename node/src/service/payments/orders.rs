@@ -131,9 +131,9 @@ fn attempt_view(attempt: &Attempt) -> AttemptView {
     AttemptView {
         id: Text(attempt.id),
         state: Named(attempt.state),
-        begun_at: Rfc3339(attempt.begun_at),
+        started_at: Rfc3339(attempt.started_at),
         decided_at: decided_at.map(Rfc3339),
-        pinned_ms: decided_at.map(|at| at.as_millis().saturating_sub(attempt.begun_at.as_millis())),
+        pinned_ms: decided_at.map(|at| at.as_millis().saturating_sub(attempt.started_at.as_millis())),
         decline_code,
         error_code,
         provider_id: non_empty(&attempt.reference),

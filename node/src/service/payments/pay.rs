@@ -215,7 +215,7 @@ impl Service {
         let result = self.payment_result(&begun, begun.revision).await?;
         let open = self.seats(event)?.read().open_attempt(event, order, attempt);
         let Some(open) = open.filter(|open| open.attempt.state == AttemptState::Created) else { return Ok(result) };
-        let charge = begun.charge(open.attempt.method.to_string(), open.attempt.begun_at.as_millis(), self.name_for_charge(event));
+        let charge = begun.charge(open.attempt.method.to_string(), open.attempt.started_at.as_millis(), self.name_for_charge(event));
         self.authorize(begun, self.find_or_authorize(&charge)).await
     }
 

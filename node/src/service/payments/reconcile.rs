@@ -165,7 +165,7 @@ fn charge_of(open: &OpenAttempt, event_name: String) -> Charge {
         origin: origin_of(open),
         total: Money { amount: open.total, currency: open.currency },
         method: open.attempt.method.to_string(),
-        begun_s: open.attempt.begun_at.as_millis() / 1000,
+        begun_s: open.attempt.started_at.as_millis() / 1000,
         event_name,
     }
 }

@@ -241,7 +241,7 @@ impl Queues for Service {
         let mut turn = self.entry_decision(event, person, user).await;
         if matches!(
             turn,
-            Ok(EntryDecision::Session(_)) | Err(Failure::Rejected(Rejection::QueueRefused { reason: QueueReason::JoinAgain }, _))
+            Ok(EntryDecision::Session(_)) | Err(Failure::Rejected(Rejection::QueueRefused { reason: QueueReason::NotInQueue }, _))
         ) {
             // This node may be behind: perhaps a purchase has ended the session, or another node has added them.
             self.barrier(cx, self.event_group(event)).await?;
@@ -410,11 +410,11 @@ impl Service {
         check_sale_not_over(sale, end, now.clock).map_err(refused)?;
         let (state, opens_at) = (sale.state(), sale.terms().opens_at);
         if state != SaleState::OnSale || opens_at.is_some_and(|opens_at| opens_at > now.clock) {
-            return Err(refused(Rejection::SaleNotOn { state, opens_at }));
+            return Err(refused(Rejection::SaleNotOpen { state, opens_at }));
         }
         let mut numbers = numbers.ok_or(Failure::Overloaded(1_000))?.into_iter();
         let reason = match numbers.find(|&number| !queue.is_used_up(person, number)) {
-            None => QueueReason::JoinAgain,
+            None => QueueReason::NotInQueue,
             Some(_) if queue.state() == QueueState::Paused => QueueReason::Paused,
             Some(number) if queue.may_enter(person, number) => return Ok(EntryDecision::Number(number)),
             Some(_) => QueueReason::NotYourTurn,
@@ -442,7 +442,7 @@ fn check_sale_not_over(sale: &EventSale, end: Timestamp, now: Timestamp) -> Resu
         SaleStage::Cancelled => SaleState::Cancelled,
         _ => return Ok(()),
     };
-    Err(Rejection::SaleNotOn { state, opens_at: None })
+    Err(Rejection::SaleNotOpen { state, opens_at: None })
 }
 
 pub(super) fn queue_in(ledger: &SeatLedger, event: EventId) -> BackendResult<(&EventSale, &Queue)> {

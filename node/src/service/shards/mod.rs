@@ -127,7 +127,7 @@ impl Service {
     pub(super) fn of_shards(&self) -> [Measure; 2] {
         [
             Measure::counter("shard_calls", "Calls of this node to holders of groups in other shards", self.raft.calls().sent()),
-            Measure::counter("misrouted", "Uses of a group that this node does not have; a bug", self.misrouted_count()),
+            Measure::counter("shard_misrouted_calls", "Uses of a group that this node does not have; a bug", self.misrouted_count()),
         ]
     }
 

@@ -25,7 +25,7 @@ async fn buyers_refund_by_the_policy_and_staff_refund_any_amount() {
         order["refunds"].as_array().is_some_and(|all| all.len() == 2 && all.iter().all(|one| one["state"] == "done"))
     };
     let seen = shop.order("both refunds", &order, done).await;
-    assert_eq!((&seen["state"], &seen["refunded"]["amount"]), (&json!("part_refunded"), &json!(PRICE * 9 / 10 + 300)));
+    assert_eq!((&seen["state"], &seen["refunded"]["amount"]), (&json!("partially_refunded"), &json!(PRICE * 9 / 10 + 300)));
     assert_eq!(shop.at_provider(&order).await["refunded"], PRICE * 9 / 10 + 300);
     let _ = shop.buyer.post(&format!("/user/ticket/{ticket}/refund"), &json!({})).await.problem(409, "wrong_state");
     assert_eq!((shop.seat(1).await, shop.seat(2).await), (0, 2));

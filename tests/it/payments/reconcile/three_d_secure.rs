@@ -9,7 +9,7 @@ use super::{PRICE, Shop};
 
 /// The time that buyers have at their bank, in seconds. It is long enough for a slow machine, because the test reads the intermediate
 /// state.
-const BANK_TIME_S: u64 = 8;
+const AUTHENTICATION_TIMEOUT_S: u64 = 8;
 
 async fn at_the_bank(shop: &Shop, seat: u32) -> (String, String, String) {
     let (hold, key) = (shop.hold(seat).await, new_key());
@@ -93,7 +93,7 @@ async fn the_last_attempt_is_not_replaced() {
 /// seats.
 #[tokio::test(flavor = "multi_thread")]
 async fn an_abandoned_confirmation_charges_nothing_and_frees_the_seats() {
-    let shop = Shop::open_with(Options { nodes: 1, bank_time_s: Some(BANK_TIME_S), ..Options::default() }).await;
+    let shop = Shop::open_with(Options { nodes: 1, authentication_timeout_s: Some(AUTHENTICATION_TIMEOUT_S), ..Options::default() }).await;
     let (hold, key, url) = at_the_bank(&shop, 3).await;
     let held = shop.see_hold("the end of the attempt", &hold, |hold| hold["state"] == "active" && hold["payment"] == "failed").await;
     assert_eq!(held["decline_code"], "timed_out", "{held}");
@@ -105,7 +105,7 @@ async fn an_abandoned_confirmation_charges_nothing_and_frees_the_seats() {
     assert_eq!(shop.at_provider(&order).await["captured"], 0);
     let _ = shop.pay(&hold, "pm_test_3ds", &key).await.problem(402, "payment_declined");
     let seen = shop.order("the attempt", &order, |order| order["attempts"][0]["pinned_ms"].is_u64()).await;
-    assert!(seen["attempts"][0]["pinned_ms"].as_u64() >= Some(1000 * BANK_TIME_S), "{seen}");
+    assert!(seen["attempts"][0]["pinned_ms"].as_u64() >= Some(1000 * AUTHENTICATION_TIMEOUT_S), "{seen}");
     let given_up = shop.buyer.delete(&format!("/event/{}/hold/{hold}", shop.event)).await;
     assert!(matches!(given_up.status, 200 | 204), "{}", given_up.text);
     assert_eq!(shop.seat(3).await, 0, "the seat is free");

@@ -22,7 +22,7 @@ pub const OFFER_TTL_S_MAX: u64 = OFFER_TTL_MAX.0 / 1000;
 /// Highest limit of tickets per buyer that an event can have.
 pub const PER_USER_MAX: u32 = 100_000;
 /// Highest number of expired holds that an event can allow before a buyer has to wait.
-pub const LAPSES_MAX: u32 = 100_000;
+pub const ABANDONED_HOLDS_MAX: u32 = 100_000;
 /// Earliest deadline for refunds that an event can have, in hours before its start: one leap year.
 const HOURS_BEFORE_MAX: u64 = 8784;
 
@@ -110,9 +110,9 @@ pub fn apply(body: &EventBody, check: &mut Check, event: &mut Event, hold_ttl_mi
         terms.offer_ttl = seconds.map(|seconds| Millis::from_secs(seconds.min(OFFER_TTL_S_MAX)));
     }
     check.range("/per_user_limit", body.per_user_limit.unwrap_or(0).into(), 0, PER_USER_MAX.into());
-    check.range("/lapses_max", body.lapses_max.unwrap_or(0).into(), 0, LAPSES_MAX.into());
+    check.range("/abandoned_holds_max", body.abandoned_holds_max.unwrap_or(0).into(), 0, ABANDONED_HOLDS_MAX.into());
     terms.per_user_limit = body.per_user_limit.unwrap_or(terms.per_user_limit);
-    terms.lapses_max = body.lapses_max.unwrap_or(terms.lapses_max);
+    terms.abandoned_holds_max = body.abandoned_holds_max.unwrap_or(terms.abandoned_holds_max);
     terms.orphan_rule = body.orphan_rule.unwrap_or(terms.orphan_rule);
     match (&body.on_sale_at, body.open_sale) {
         (Some(Some(_)), Some(false)) => check.add_problem("/open_sale", "conflict", "must not be false if on_sale_at is set"),

@@ -35,13 +35,13 @@ pub struct Upload {
     pub(super) events: Vec<ImportEventBody>,
     /// Where each event is in the file. Empty if the request is no file.
     pub sources: Vec<String>,
-    pub skipped: Vec<SkipOut>,
+    pub skipped: Vec<SkippedEntryOut>,
     pub warnings: Vec<String>,
 }
 
 /// An entry of a file that cannot be used.
 #[derive(Serialize, JsonSchema)]
-pub struct SkipOut {
+pub struct SkippedEntryOut {
     /// A JSON pointer into the file, or "line 3, column 2 (Date)".
     pointer: String,
     code: &'static str,
@@ -88,8 +88,8 @@ fn is_foreign_json(body: &[u8]) -> bool {
 
 fn upload(found: Listings, options: &Options) -> HttpResult<Upload> {
     let skipped = found.skipped.into_iter().take(SKIPPED_MAX);
-    let skipped: Vec<SkipOut> =
-        skipped.map(|skip| SkipOut { pointer: skip.pointer, code: skip.code.into_str(), detail: skip.detail }).collect();
+    let skipped: Vec<SkippedEntryOut> =
+        skipped.map(|skip| SkippedEntryOut { pointer: skip.pointer, code: skip.code.into_str(), detail: skip.detail }).collect();
     if found.listings.is_empty() {
         let problem = HttpProblem::new(Code::ValidationFailed, "The file has no event that can be read.");
         return Err(problem.with("errors", serde_json::to_value(skipped).unwrap_or_default()));

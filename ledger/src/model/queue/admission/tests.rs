@@ -85,7 +85,7 @@ struct Course {
     sold_at: [u64; 3],
     entered: u32,
     /// People who entered and found no seat.
-    in_vain: u32,
+    found_no_seats: u32,
     /// The most people inside at a time.
     inside: u32,
 }
@@ -109,7 +109,7 @@ fn sale(drawn: u64, (late, late_at): (u64, u64), stay_away: f64, habits: Habits)
                 Event::Choose => {
                     let count = random.basket().min(crowd.free);
                     if count == 0 {
-                        course.in_vain += 1;
+                        course.found_no_seats += 1;
                         continue;
                     }
                     crowd.free -= count;
@@ -171,7 +171,7 @@ fn a_sale_takes_as_long_as_its_buyers() {
         let near = |at: u64, expected: u64| at.abs_diff(expected) <= expected / 10;
         let [first, second, last] = course.sold_at;
         assert!(near(first, most) && near(second, almost_all) && last <= all, "{name}: {course:?}");
-        assert!(course.entered <= 68_000 && course.in_vain <= 1_000, "{name}: {course:?}");
+        assert!(course.entered <= 68_000 && course.found_no_seats <= 1_000, "{name}: {course:?}");
         assert!(course.inside <= 21_500, "{name}: {course:?}");
     }
 }

@@ -28,7 +28,7 @@ enum Turn {
     Passed,
     /// Nobody in their line is within the limit of their address or network.
     LineIsFull,
-    NothingFits,
+    NoMatchingSeats,
 }
 
 impl Transaction<'_> {
@@ -36,7 +36,7 @@ impl Transaction<'_> {
     pub(crate) fn offer_seats(&mut self) {
         self.mark_sold_out();
         while core::mem::take(&mut self.sale.waitlist.is_outdated) && self.has_offers() {
-            let (prices, limits) = (self.sale.prices(), (self.user_limit(), self.sale.terms.lapses_max));
+            let (prices, limits) = (self.sale.prices(), (self.user_limit(), self.sale.terms.abandoned_holds_max));
             self.sale.waitlist.lines.update(prices.to_vec(), limits, self.now.steady);
             let mut turns: BTreeMap<Waiting, Line> = self.sale.waitlist.lines.firsts().collect();
             let mut unfit = BTreeSet::new();
@@ -49,7 +49,7 @@ impl Transaction<'_> {
                     Turn::Offered if self.sale.waitlist.is_outdated || !self.has_offers() => break,
                     Turn::Offered | Turn::Passed => turns.extend(self.sale.waitlist.lines.next(line, next).map(|next| (next, line))),
                     Turn::LineIsFull => {}
-                    Turn::NothingFits => _ = unfit.insert((line.quantity, line.levels)),
+                    Turn::NoMatchingSeats => _ = unfit.insert((line.quantity, line.levels)),
                 }
             }
         }
@@ -80,7 +80,7 @@ impl Transaction<'_> {
         }
         match self.seats_for(next.quantity, self.sale.waitlist.lines.highest_price(line)) {
             Ok(picked) => self.make_offer(entry, picked).map_or(Turn::Passed, |()| Turn::Offered),
-            Err(_) => Turn::NothingFits,
+            Err(_) => Turn::NoMatchingSeats,
         }
     }
 
@@ -88,7 +88,7 @@ impl Transaction<'_> {
     fn obstacle(&self, entry: &WaitlistEntry) -> Option<Obstacle> {
         let Waiting { user, quantity, .. } = entry.waiting;
         let has = self.sale.user_count(user);
-        if let Some(until) = has.lapses.waits_until(self.sale.terms.lapses_max).filter(|until| *until > self.now.steady) {
+        if let Some(until) = has.lapses.waits_until(self.sale.terms.abandoned_holds_max).filter(|until| *until > self.now.steady) {
             return Some(Obstacle::Lapses(until));
         }
         let within = self.check_user_limit(user, quantity).and_then(|()| self.check_unpaid_limit(&entry.bounds, has, quantity));
