@@ -72,7 +72,7 @@ export async function createEvent({ plan = hall(), city = "Berlin", ...fields } 
     category: "concert",
     currency: "EUR",
     prices: { Front: 8500, Back: 5500 },
-    lapses_max: 0,
+    abandoned_holds_max: 0,
     starts_at,
   };
   const event = await asStaff("POST", "/event", { ...usual, venue: venue.id, ...fields });

@@ -11,7 +11,9 @@ import { createInterface } from "node:readline";
 export async function startDev(staff) {
   const folder = await mkdtemp(join(tmpdir(), "boxoffice-console-"));
   const data = join(folder, "data");
-  const child = spawn(process.env.BOXOFFICE, ["dev", "--empty", "--port", "0", "--data", data], { stdio: ["ignore", "pipe", "inherit"] });
+  const child = spawn(process.env.BOXOFFICE, ["dev", "--empty", "--port", "0", "--data-dir", data], {
+    stdio: ["ignore", "pipe", "inherit"],
+  });
   const exited = once(child, "exit");
   process.on("exit", () => child.kill("SIGINT"));
   const [line] = await Promise.race([once(createInterface(child.stdout), "line"), exited]);

@@ -28,7 +28,7 @@ const isOpen = ({ sale }) => sale?.state === "on_sale" && !sale.queue && sale.av
 
 /** An event of the demo for each kind of event page. */
 const kinds = {
-  event: events.find((event) => isOpen(event) && event.moving_prices && event.sale.seats > 0),
+  event: events.find((event) => isOpen(event) && event.dynamic_pricing && event.sale.seats > 0),
   "event-photo": events.find((event) => isOpen(event) && event.images.length > 0),
   "event-no-seats": events.find((event) => isOpen(event) && event.sale.seats === 0),
   "event-soon": events.findLast(({ sale }) => sale?.state === "scheduled" && !sale.queue),
@@ -36,7 +36,8 @@ const kinds = {
   "event-queue": events.find(({ sale }) => sale?.queue),
 };
 const seated = events.find(
-  (event) => isOpen(event) && !event.moving_prices && event.sale.seats > 300 && event.sale.seats < 5000 && event.sale.from_price.amount > 0,
+  (event) =>
+    isOpen(event) && !event.dynamic_pricing && event.sale.seats > 300 && event.sale.seats < 5000 && event.sale.from_price.amount > 0,
 );
 const stadium = events.find((event) => isOpen(event) && event.sale.seats > 50_000);
 

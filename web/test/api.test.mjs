@@ -125,7 +125,7 @@ test("problems become readable messages", () => {
   ];
   assert.equal(explain(422, { code: "validation_failed", errors }), "Sales end: must be in the future. Seats: is sold. too short.");
   assert.match(explain(422, { code: "validation_failed", errors: [{ pointer: "/password", code: "too_common" }] }), /too easy to guess/);
-  assert.match(explain(409, { code: "limit_reached", limit: 6, have: 6 }), /6 tickets/);
+  assert.match(explain(409, { code: "limit_reached", limit: 6, current: 6 }), /6 tickets/);
   assert.equal(explain(418, { code: "new_code", detail: "Because." }), "Because.");
   assert.match(explain(502, {}), /try again/i);
 });

@@ -64,10 +64,10 @@ test("every text is used", () => {
 test("every problem that a fan can meet has a text", () => {
   // Only staff, other programs or a bug in the shop cause these.
   const others = `amount_mismatch bad_signature changes_gone cross_site field_frozen idempotency_key_required idempotency_key_reused
-    malformed_request payload_too_large precondition_required revision_gone sale_move_refused ticket_refused unsupported_media_type
+    malformed_request payload_too_large precondition_required revision_gone invalid_sale_transition ticket_refused unsupported_media_type
     uri_too_long version_mismatch`;
   // These are explained from their fields or by a page of their own, repeated without a message, or belong to the waiting page.
-  const handled = "validation_failed limit_reached hold_ended hold_expired sale_round_changed join_again not_your_turn";
+  const handled = "validation_failed limit_reached hold_ended hold_expired sale_round_changed not_in_queue not_your_turn";
   const codes = Object.keys(schemas).flatMap((name) => name.match(/(?<=^problem\.)\w+/) ?? []);
   const exempt = `${others} ${handled}`.split(/\s+/);
   assert.deepEqual(

@@ -58,7 +58,7 @@ test("prices are written with the decimals of the currency", () => {
 
 const now = Date.parse("2026-12-18T20:10:00Z");
 const event = {
-  colors: { ground: "#141414", text: "#ffffff" },
+  colors: { background: "#141414", text: "#ffffff" },
   object: "event",
   name: "Midnight Radio",
   on_sale_at: "2026-12-18T20:00:00Z",
@@ -414,13 +414,13 @@ test("a turn that is over leads to the end of the queue", async () => {
     ["boxoffice.queue.evt_1", JSON.stringify({ pass: "ada", place: { ...place(1)[1], position: "0000000000000001", life: 0 } })],
   ]);
   const answers = {
-    "POST /event/evt_1/queue/enter": refused(409, "join_again", { reason: "join_again" }),
+    "POST /event/evt_1/queue/enter": refused(409, "not_in_queue", { reason: "not_in_queue" }),
     "POST /event/evt_1/queue": place(20, { position: "8000000000000020" }),
   };
   const seen = await visit(serverOf({ threshold: "0000000000000002" }, answers), stored);
   assert.equal(seen.shown("title"), "It is your turn");
   await seen.submit();
-  assert.deepEqual([seen.shown("title"), seen.shown("go"), seen.shown("error")], ["Join the queue", "Join the queue", "join_again."]);
+  assert.deepEqual([seen.shown("title"), seen.shown("go"), seen.shown("error")], ["Join the queue", "Join the queue", "not_in_queue."]);
   await seen.submit();
   assert.deepEqual([seen.shown("title"), seen.shown("error")], ["You are number 9,899,903", ""]);
   seen.close();

@@ -87,7 +87,7 @@ function Health({ status: { verdict, nodes, groups, backup, node: asked } }) {
   const last = backup.last?.ended_at;
   return html`<div class="stack">
     <div role="status">
-      <h2 class="verdict ${verdict === "bookings_work" ? "good" : "signal"}">${t(`c-verdict-${verdict}`)}</h2>
+      <h2 class="verdict ${verdict === "operational" ? "good" : "signal"}">${t(`c-verdict-${verdict}`)}</h2>
       <p class="lead">${t("c-nodes-down", { down, all: nodes.length, node: asked })}</p>
     </div>
     ${lost.length > 0 && html`<p class="notice error">${t("c-groups-lost", { groups: lost.join(", ") })}</p>`}

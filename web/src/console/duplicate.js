@@ -24,7 +24,7 @@ async function originalOf(id) {
   /** @type {FullEvent} */
   const event = await read(`/event/${id}?expand=venue,performers`);
   /** @type {Schema<"Prices"> | null} */
-  const prices = event.status !== "draft" && event.moving_prices ? await read(`/event/${id}/price`) : null;
+  const prices = event.status !== "draft" && event.dynamic_pricing ? await read(`/event/${id}/price`) : null;
   return {
     event,
     form: formOf(

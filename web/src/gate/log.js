@@ -126,7 +126,7 @@ export class Log {
 /** @param {import("../shared/api.js").Api} api @param {Post} post @param {Line[]} lines */
 async function sendScans(api, { event, gate }, lines) {
   const scans = lines.map((line) => ({ ...shownIn(line), nonce: line.nonce, direction: line.kind, at: new Date(line.at).toISOString() }));
-  /** @type {Schema<"Uploaded">} */
+  /** @type {Schema<"ScanUpload">} */
   const uploaded = await api.request("POST", `/event/${event}/scan/offline`, { body: { gate, scans } });
   return lines.map((_, index) => uploaded.scans[index].conflict ?? undefined);
 }

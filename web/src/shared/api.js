@@ -39,7 +39,7 @@ export class ApiError extends Error {
  * @param {Problem} problem
  */
 export function explain(status, problem) {
-  const { code = "", errors = [], limit, have = 0 } = problem;
+  const { code = "", errors = [], limit, current: have = 0 } = problem;
   if (code === "validation_failed" && errors.length > 0) return errors.map(explainField).join(" ");
   if (code === "limit_reached" && limit) return t(have > 0 ? "error-limit" : "error-limit-first", { limit, have });
   const known = [`error-${code}-${problem.reason ?? problem.decline_code}`, `error-${code}`].find(hasText);

@@ -154,7 +154,7 @@ export function saleNote(event, now) {
 
 /**
  * The refund terms of an event, for buyers.
- * @param {Schema<"Policy">} refunds
+ * @param {Schema<"RefundPolicy">} refunds
  * @param {string} zone IANA name of the venue's time zone
  * @param {number} now milliseconds since the epoch, by the server's clock
  */

@@ -16,7 +16,7 @@ const FONT = '800 100px "Archivo Headline"';
 const [CAPITAL, ACCENT] = [0.69, 0.16];
 
 /** The CSS variables of an event's colours, for `style`. The class `tinted` paints an element with them. @param {Pick<Pictured, "colors">} event */
-export const colorsOf = ({ colors }) => ({ "--ground": colors.ground, "--shape": colors.shape, "--ink": colors.text });
+export const colorsOf = ({ colors }) => ({ "--ground": colors.background, "--shape": colors.shape, "--ink": colors.text });
 
 /**
  * Fills its element, which is 4:5 unless a style says otherwise.

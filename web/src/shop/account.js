@@ -102,7 +102,7 @@ function Devices() {
   const { error, run } = useAction();
   const end = (/** @type {string} */ id) => run(async () => (await api.request("DELETE", `/session/${id}`), sessions.reload()));
   const endAll = () => run(async () => (await session.logOutEverywhere(), navigate("/")));
-  const line = (/** @type {Schema<"SessionEntry">} */ { id, agent, address, last_used_at: used, current }) =>
+  const line = (/** @type {Schema<"SessionEntry">} */ { id, user_agent: agent, address, last_used_at: used, current }) =>
     html`<li key=${id}>
       <span><b>${deviceName(agent)}</b><small class="soft">${t("last-used", { address, date: shortDate(used) })}</small></span>
       ${current ? html`<span class="soft">${t("this-device")}</span>` : html`<button type="button" class="link" onClick=${() => end(id)}>${t("log-out")}</button>`}

@@ -40,7 +40,7 @@ export default function Event({ params }) {
   const hasPrices = event?.sale && !["closed", "cancelled"].includes(event.sale.state);
   /** @type {ReturnType<typeof useGet<Schema<"Prices">>>} */
   const prices = useGet(hasPrices ? `/event/${params.id}/price` : null);
-  useInterval(() => void (document.hidden || (reload(), event?.moving_prices && prices.reload())), event ? REFRESH : null);
+  useInterval(() => void (document.hidden || (reload(), event?.dynamic_pricing && prices.reload())), event ? REFRESH : null);
   // The organiser can correct a fixed price, too.
   const isOutdated = prices.data?.levels.some(({ level, price }) => price.amount !== event?.prices[level]?.amount);
   useEffect(() => void (isOutdated && prices.reload()), [event]);

@@ -193,7 +193,7 @@ async function start() {
         const isOther = reason === "other_person";
         if (isOther && accounts.length > 1) accounts.shift();
         const next = (isOther || status === 401) && accounts.shift();
-        if (reason === "join_again") keep({ place: undefined });
+        if (reason === "not_in_queue") keep({ place: undefined });
         if (reason === "wait") await join();
         if (!next) throw error;
         await next();
@@ -308,7 +308,7 @@ async function start() {
   }
   termsLife = queue.incarnation;
   $("name").textContent = event.name;
-  $("band").style = `background: ${event.colors.ground}; color: ${event.colors.text}`;
+  $("band").style = `background: ${event.colors.background}; color: ${event.colors.text}`;
   const { name, city } = event.venue;
   /** @type {Intl.DateTimeFormatOptions} */
   const day = {

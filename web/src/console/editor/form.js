@@ -39,8 +39,8 @@ export const PALETTES = /** @type {Record<string, string>} */ ({
 
 /** @param {string} palette */
 export function colorsIn(palette) {
-  const [ground, shape, text] = PALETTES[palette].split(" ");
-  return { ground, shape, text };
+  const [background, shape, text] = PALETTES[palette].split(" ");
+  return { background, shape, text };
 }
 
 /** @param {string} zone */

@@ -53,9 +53,9 @@ async function simulate({ event, layout, level, policy, from, until }) {
   // With its real interval, a sale of months has more steps than the server simulates.
   const interval = "curve" in policy && { interval_s: Math.min(7 * (DAY / 1000), Math.max(300, Math.ceil((until - from) / 1000 / STEPS))) };
   const run = async (/** @type {string} */ label, /** @type {number} */ pace) => {
-    const course = times.map((at, point) => ({ at: new Date(at), sold: Math.min(places, Math.round((places * pace * point) / POINTS)) }));
+    const sales = times.map((at, point) => ({ at: new Date(at), sold: Math.min(places, Math.round((places * pace * point) / POINTS)) }));
     /** @type {Schema<"PricePreview">} */
-    const { prices } = await api.post(`/event/${event}/price/preview`, { level, policy: { ...policy, ...interval }, course });
+    const { prices } = await api.post(`/event/${event}/price/preview`, { level, policy: { ...policy, ...interval }, sales });
     return { label, values: times.map((time) => (prices.findLast(({ at }) => Date.parse(at) <= time) ?? prices[0]).price) };
   };
   return { times, series: await Promise.all([run(t("c-sells-fast"), 2), run(t("c-sells-slowly"), 0.5)]) };

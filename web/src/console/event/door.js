@@ -14,7 +14,7 @@ import { QrCode } from "./print.js";
 /** @param {import("../event.js").TabProps} props */
 export function Door({ event }) {
   const { id, time_zone: zone, entry } = event;
-  /** @type {import("../data.js").Read<Schema<"Report">>} */
+  /** @type {import("../data.js").Read<Schema<"ScanReport">>} */
   const { data: report, error, reload } = useRead(`/event/${id}/scan?limit=100`, 3000);
   const [access, setAccess] = useState(/** @type {Schema<"GateToken"> | null} */ (null));
   const failure = html`<${Failure} error=${error} retry=${reload} />`;
@@ -69,7 +69,7 @@ function Access({ access, close }) {
   <//>`;
 }
 
-/** @param {{event: import("../../types.js").FullEvent, report: Schema<"Report">}} props */
+/** @param {{event: import("../../types.js").FullEvent, report: Schema<"ScanReport">}} props */
 function Conflicts({ event, report }) {
   const open = async (/** @type {string} */ ticket) => {
     const { data } = await read(`/event/${event.id}/ticket?q=${ticket}`);

@@ -108,7 +108,7 @@ function Tickets({ event, order, tickets }) {
       t(`c-ticket-${state}`),
       scan &&
         html`<div class="actions">
-          ${t(scan.by_hand ? "c-scanned-by-hand" : "c-scanned", { date: shortDate(scan.at, event.time_zone), gate: scan.gate })}
+          ${t(scan.manual ? "c-scanned-by-hand" : "c-scanned", { date: shortDate(scan.at, event.time_zone), gate: scan.gate })}
           ${
             state.startsWith("checked") &&
             html`<${Action} look="link" run=${() => write("POST", `/event/${event.id}/scan/undo`, { ticket: id })}>${t("c-undo-scan")}<//>`
@@ -142,7 +142,7 @@ function Movements({ order, zone }) {
   const { attempts = [], refunds = [], disputes = [] } = order;
   const lines = [
     ...attempts.map((one) => [
-      one.begun_at,
+      one.started_at,
       t(`c-attempt-${one.state}`),
       one.decline_code ?? one.error_code,
       one.provider_id,

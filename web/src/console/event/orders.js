@@ -11,7 +11,7 @@ import { Order } from "./order.js";
 
 /** @import { FullEvent, Schema } from "../../types.js" */
 
-const STATES = ["confirmed", "part_refunded", "refunded", "cancelled", "charged_back", "awaiting_payment", "failed"];
+const STATES = ["confirmed", "partially_refunded", "refunded", "cancelled", "charged_back", "awaiting_payment", "failed"];
 const [TYPING_PAUSE, EXPORT_TIMEOUT_MS] = [250, 300_000];
 
 /** @param {import("../event.js").TabProps} props */

@@ -158,7 +158,7 @@ function CallOff({ event }) {
 
 /** A new date does not reset the scans. @param {{id: string}} props */
 function Scanned({ id }) {
-  /** @type {import("../data.js").Read<Schema<"Report">>} */
+  /** @type {import("../data.js").Read<Schema<"ScanReport">>} */
   const { data: report, error, reload, isFresh } = useRead(`/event/${id}/scan?limit=1`);
   if (!report || !isFresh) return html`<${Failure} error=${error} retry=${reload} />`;
   return report.admitted > 0 && html`<p class="notice error">${t("c-stay-scanned", { count: report.admitted })}</p>`;

@@ -90,7 +90,7 @@ export function LinkPage({ kind }) {
     return page(t(`${kind}-done`), button(next ?? "/", t(next ? (next === "/login" ? "log-in" : "show-tickets") : "all-events")));
   if (state === "over") {
     const renewal = { email: "/account", claim: "" }[kind] ?? "/account#forgot";
-    return page(t("error-link_over"), renewal && button(renewal, t("ask-new-link")));
+    return page(t("error-link_expired"), renewal && button(renewal, t("ask-new-link")));
   }
   if (needsAccount && (session.user?.role ?? "guest") === "guest") return page(t("log-in-for-link"), button(loginUrl(), t("log-in")));
   const submit = async (/** @type {Record<string, string>} */ values) => {
@@ -99,7 +99,7 @@ export function LinkPage({ kind }) {
       setState("done");
       announce(t(`${kind}-done`));
     } catch (error) {
-      if (!(error instanceof ApiError && error.code === "link_over")) throw error;
+      if (!(error instanceof ApiError && error.code === "link_expired")) throw error;
       setState("over");
       announce(error.message);
     }

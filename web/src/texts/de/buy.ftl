@@ -206,10 +206,10 @@ choose-again = Neu wählen
 ## Refused holds and payments, by the code of the problem and its reason
 
 error-seat_unavailable = Einige dieser Plätze sind nicht verfügbar. Wähle andere.
-error-nothing_fits = Es sind nicht genug Plätze frei. Versuche es mit weniger Personen oder einem höheren Preis.
+error-no_matching_seats = Es sind nicht genug Plätze frei. Versuche es mit weniger Personen oder einem höheren Preis.
 error-orphan_seats = So bleibt ein Platz einzeln frei. Nimm ihn dazu, oder rücke einen Platz weiter.
 error-sold_out = Gerade ist nichts frei. Oft kommen nach wenigen Minuten Plätze zurück. Versuche es gleich noch einmal.
-error-sale_not_on = Der Verkauf läuft gerade nicht. Versuche es später noch einmal.
+error-sale_not_open = Der Verkauf läuft gerade nicht. Versuche es später noch einmal.
 error-price_changed = { repriced }
 error-admission_required = Deine Zeit zum Auswählen ist um. Stell dich wieder an.
 error-address_limit = In deinem Netz gibt es zu viele unbezahlte oder kostenlose Tickets. Versuche es später noch einmal, oder über eine andere Verbindung.

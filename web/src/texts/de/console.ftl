@@ -133,7 +133,7 @@ c-not-shared-text = Wenn ihr alle für ein Haus arbeitet, schreibe „single_org
 
 ## Cluster
 
-c-verdict-bookings_work = Buchungen funktionieren
+c-verdict-operational = Buchungen funktionieren
 c-verdict-no_quorum = Kein Quorum: Fans können stöbern, aber nicht buchen
 c-verdict-partial_quorum = Einige Veranstaltungen oder Konten sind nicht erreichbar
 c-verdict-disks_full = Die Platten sind voll: Schaffe Platz, um wieder zu verkaufen

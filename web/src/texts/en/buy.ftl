@@ -209,10 +209,10 @@ choose-again = Choose again
 ## Refused holds and payments, by the code of the problem and its reason
 
 error-seat_unavailable = Some of these seats are not available. Choose others.
-error-nothing_fits = Not enough seats are free. Try fewer people or a higher price.
+error-no_matching_seats = Not enough seats are free. Try fewer people or a higher price.
 error-orphan_seats = This leaves a single seat alone. Take it too, or move over by one.
 error-sold_out = Nothing is free right now. Seats often come back within minutes, so try again soon.
-error-sale_not_on = Tickets are not on sale right now. Try again later.
+error-sale_not_open = Tickets are not on sale right now. Try again later.
 error-price_changed = { repriced }
 error-admission_required = Your time to choose is over. Join the queue again.
 error-address_limit = People in your network have too many unpaid or free tickets. Try again later, or from another connection.

@@ -133,7 +133,7 @@ c-not-shared-text = If you all work for one house, put “single_organiser = tru
 
 ## Cluster
 
-c-verdict-bookings_work = Bookings work
+c-verdict-operational = Bookings work
 c-verdict-no_quorum = No quorum: fans can browse, but not book
 c-verdict-partial_quorum = Some events or accounts are unavailable
 c-verdict-disks_full = Disks are full: free some space to sell again
