@@ -133,8 +133,8 @@ impl PriceLists {
     /// # Errors
     /// Those of [`Backend::seat_map`], except that an archived event is found.
     pub async fn of_event(&self, backend: &dyn Backend, cx: Context, event: EventId) -> BackendResult<Arc<PriceList>> {
-        if let Some(offer) = self.events.get(&event) {
-            return Ok(offer);
+        if let Some(price_list) = self.events.get(&event) {
+            return Ok(price_list);
         }
         let cx = Context { freshness: Freshness::Linearizable, ..cx };
         let map = match backend.seat_map(cx, event).await {
@@ -147,9 +147,9 @@ impl PriceLists {
             found => found?.value,
         };
         let layout = self.layout_of(map.layout, &map.plan);
-        let offer = Arc::new(PriceList { layout, prices: Vec::new().into(), currency: map.currency });
-        self.events.put(event, Arc::clone(&offer));
-        Ok(offer)
+        let price_list = Arc::new(PriceList { layout, prices: Vec::new().into(), currency: map.currency });
+        self.events.put(event, Arc::clone(&price_list));
+        Ok(price_list)
     }
 
     /// The layout with this hash. Its plan is read from the backend once.

@@ -4,7 +4,8 @@
 //! apply -> publish -> queue of a watched event -- every 100 ms --> one JSON text -> sockets, streams: as fast as each reads
 //!                     (no readers: one atomic load)                ring of deltas, current map
 //! ```
-//! With many readers, the interval between two deltas grows by [`A_READER`] for each, so that sending leaves processor time for bookings.
+//! With many readers, the interval between two deltas grows by [`INTERVAL_PER_READER`] for each, so that sending leaves processor time for
+//! bookings.
 //! After a quiet period, the first change is sent at once.
 //!
 //! A watched event has a [`Feed`]: its map at a revision. The feed loads the map from the backend once and then updates it with the
@@ -36,7 +37,7 @@ const GROUPS_MAX: usize = 256;
 /// Shortest interval between two deltas of an event.
 const TICK: Duration = Duration::from_millis(100);
 /// How much each reader adds to the interval between two deltas of an event: 10,000 readers get one every 400 ms.
-const A_READER: Duration = Duration::from_micros(40);
+const INTERVAL_PER_READER: Duration = Duration::from_micros(40);
 /// Ticks without readers after which an event's feed is dropped.
 const IDLE_TICKS: u32 = 100;
 /// Ticks between two reads of an event whose group has published nothing since its snapshot was installed.
@@ -185,7 +186,7 @@ impl Hub {
     fn round(self: &Arc<Self>, number: u32) {
         let feeds: Vec<Arc<Feed>> = self.feeds.read().values().cloned().collect();
         let readers: usize = feeds.iter().map(|feed| feed.readers()).sum();
-        let apart = A_READER.saturating_mul(u32::try_from(readers).unwrap_or(u32::MAX));
+        let apart = INTERVAL_PER_READER.saturating_mul(u32::try_from(readers).unwrap_or(u32::MAX));
         let mut idle = Vec::new();
         for feed in feeds {
             // A feed without a map is not loaded again here: its event may not exist.

@@ -14,7 +14,7 @@ use prometheus_client::metrics::gauge::ConstGauge;
 use prometheus_client::metrics::histogram::Histogram;
 use prometheus_client::registry::Registry;
 
-use crate::backend::{Measure, Sample, Values};
+use crate::backend::{Metric, Sample, Values};
 use crate::http::error::Code;
 
 /// Media type of the metrics.
@@ -78,7 +78,7 @@ impl Metrics {
     ///
     /// # Errors
     /// None in practice: writing to a string cannot fail.
-    pub fn text(&self, measures: Vec<Measure>) -> Result<String, fmt::Error> {
+    pub fn text(&self, node_metrics: Vec<Metric>) -> Result<String, fmt::Error> {
         let mut registry = Registry::with_prefix("boxoffice");
         registry.register(
             "http_read_seconds",
@@ -90,7 +90,7 @@ impl Metrics {
         registry.register("http_responses", "Responses by status class", self.responses.family.clone());
         registry.register("http_errors", "Error responses by error code", self.refusals.family.clone());
         registry.register("http_tls_handshake_failures", "Failed TLS handshakes", self.handshake_failures.clone());
-        registry.register_collector(Box::new(Node(measures)));
+        registry.register_collector(Box::new(Node(node_metrics)));
         let mut text = String::new();
         encode(&mut text, &registry)?;
         Ok(text)
@@ -118,11 +118,11 @@ impl Counters {
 
 /// The measurements of the node for this response.
 #[derive(Debug)]
-struct Node(Vec<Measure>);
+struct Node(Vec<Metric>);
 
 impl Collector for Node {
     fn encode(&self, mut encoder: DescriptorEncoder<'_>) -> Result<(), fmt::Error> {
-        for Measure { name, help, values } in &self.0 {
+        for Metric { name, help, values } in &self.0 {
             match values {
                 Values::Counter(samples) => {
                     each(encoder.encode_descriptor(name, help, None, MetricType::Counter)?, samples, ConstCounter::new)?;
@@ -171,9 +171,9 @@ mod tests {
         let lag = |node: &str, value| Sample { labels: vec![("group", "1".to_owned()), ("node", node.to_owned())], value };
         let text = metrics
             .text(vec![
-                Measure::counter("log_fsyncs", "Syncs", 7),
-                Measure::gauges("group_follower_lag_entries", "Lag", vec![lag("2", 5.0), lag("3", 0.0)]),
-                Measure {
+                Metric::counter("log_fsyncs", "Syncs", 7),
+                Metric::gauges("group_follower_lag_entries", "Lag", vec![lag("2", 5.0), lag("3", 0.0)]),
+                Metric {
                     name: "log_fsync_seconds",
                     help: "S",
                     values: Values::Histogram { steps: vec![(0.001, 2), (0.002, 1)], sum_s: 0.003 },

@@ -45,7 +45,7 @@ pub struct AppState {
     pub limits: Limits,
     pub denials: Denials,
     /// Layouts and prices by event.
-    pub offers: PriceLists,
+    pub price_lists: PriceLists,
     pub cursors: Cursors,
     /// Large responses in compressed form.
     pub packed: Packed,

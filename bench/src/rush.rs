@@ -47,7 +47,7 @@ use super::setup::Cluster;
 use boxoffice_node::new_id;
 use crowd::Crowd;
 use examination::{SaleObservations, examine};
-use faults::{During, Fault, Machines, Plan, Program};
+use faults::{Fault, FaultPhase, Machines, Plan, Program};
 use observer::{Nodes, Observer};
 use people::Draw;
 use preparation::Sale;
@@ -58,7 +58,7 @@ use timeline::Timeline;
 /// The timeout of the draw after everyone has joined early.
 const DRAW_MAX: Duration = Duration::from_secs(900);
 /// The interval at which the state of the queue is compared with the expected one.
-const LOOK: Duration = Duration::from_millis(200);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// Every seat is sold before so many people for each of them have entered.
 const LINE_PER_SEAT: usize = 4;
 /// The least number of people whose turn can come.
@@ -148,7 +148,7 @@ async fn perform(args: &RushArgs, cluster: &Rc<Cluster>, machines: Option<Arc<dy
     spawn_local(Rc::clone(&nodes).run());
 
     let late = (f64::from(args.people) * args.late) as u32;
-    let kills = args.fault.iter().filter(|fault| fault.during == During::Join).count() as u32;
+    let kills = args.fault.iter().filter(|fault| fault.during == FaultPhase::Join).count() as u32;
     let sale = Sale { people: args.people, early: args.people - late, seats: args.seats, speed: args.speed, kills };
     let connections = args.connections.unwrap_or((args.people / 100).clamp(1_000, 3_000).into()) as usize;
     timeline.mark("some people join another queue, to measure how fast that is");
@@ -197,7 +197,7 @@ async fn wait_for_draw(crowd: &Rc<Crowd>, api: &Api, late: Range<u32>, connectio
     let since = Instant::now();
     while matches!(crowd.situation.borrow().queue.as_str(), "" | "joining") {
         ensure!(since.elapsed() < DRAW_MAX, "the join list was not closed");
-        sleep(LOOK).await;
+        sleep(POLL_INTERVAL).await;
     }
     crowd::join(crowd, late, connections, None).await?;
     let path = format!("/event/{}/queue/draw", crowd.event);
@@ -209,6 +209,6 @@ async fn wait_for_draw(crowd: &Rc<Crowd>, api: &Api, late: Range<u32>, connectio
             return Ok(draw);
         }
         ensure!(since.elapsed() < DRAW_MAX, "the draw did not take place");
-        sleep(LOOK).await;
+        sleep(POLL_INTERVAL).await;
     }
 }

@@ -21,7 +21,7 @@ const AFTER: Duration = Duration::from_secs(2);
 /// How long leaders must stay unchanged before a quiet run starts.
 const SETTLED: Duration = Duration::from_secs(10);
 /// The interval at which a quiet run checks for new leaders.
-const LOOK: Duration = Duration::from_secs(5);
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
 
 /// How the leader is lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -115,7 +115,7 @@ impl Setting {
         let (mut before, mut since) = (changes(&cluster).await?, Instant::now());
         // Leaders are balanced after a start. These changes do not count.
         while since.elapsed() < SETTLED {
-            tokio::time::sleep(LOOK).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
             let now = changes(&cluster).await?;
             if now != before {
                 (before, since) = (now, Instant::now());
@@ -124,7 +124,7 @@ impl Setting {
         let (begun, done) = (Instant::now(), load.done());
         let mut now = before;
         while begun.elapsed() < time {
-            tokio::time::sleep(LOOK.min(time)).await;
+            tokio::time::sleep(POLL_INTERVAL.min(time)).await;
             now = changes(&cluster).await?;
             let (seconds, bookings) = (begun.elapsed().as_secs_f64(), load.done() - done);
             println!(

@@ -70,13 +70,13 @@ pub struct Record {
 pub const NEMESIS: u64 = u64::MAX;
 
 /// Operations that only read. The first is linearizable. The others return the state of any node.
-pub const LOOKS: [&str; 14] =
+pub const READ_OPERATIONS: [&str; 14] =
     ["read", "search", "show", "frame", "final", "caught", "as_of", "owned", "members", "pass", "queue", "record", "order", "outage"];
 
 impl Record {
     /// Whether it belongs to an operation that changes the cluster's state.
     pub fn is_of_a_write(&self) -> bool {
-        self.process != NEMESIS && !LOOKS.contains(&self.f.as_str())
+        self.process != NEMESIS && !READ_OPERATIONS.contains(&self.f.as_str())
     }
 }
 

@@ -128,9 +128,9 @@ impl Client {
             turn += 1;
             let worked = match doing {
                 Activity::Book => self.book(turn, &stop).await,
-                Activity::Event => self.look(&format!("/event/{}", self.event)).await,
-                Activity::Search => self.look("/event/search/full%20house").await,
-                Activity::Map => self.look(&format!("/event/{}/seat", self.event)).await,
+                Activity::Event => self.timed_get(&format!("/event/{}", self.event)).await,
+                Activity::Search => self.timed_get("/event/search/full%20house").await,
+                Activity::Map => self.timed_get(&format!("/event/{}/seat", self.event)).await,
             };
             if let Some(times) = worked.filter(|_| self.keeps) {
                 self.times.lock().unwrap_or_else(PoisonError::into_inner).push(times);
@@ -187,7 +187,7 @@ impl Client {
         None
     }
 
-    async fn look(&mut self, path: &str) -> Option<(Instant, Instant)> {
+    async fn timed_get(&mut self, path: &str) -> Option<(Instant, Instant)> {
         let sent = Instant::now();
         match self.send_to_any(Method::GET, path, "", None).await {
             CallResult::Definite(reply) if reply.status == 200 => Some((sent, Instant::now())),

@@ -12,7 +12,7 @@ use jepsen::nemesis::Fault;
 use jepsen::net::Net;
 use jepsen::run::{Outcome, Plan};
 use jepsen::store;
-use jepsen::suite::{Suite, Worst};
+use jepsen::suite::{Suite, WorstResult};
 use jepsen::workload::Workload;
 
 /// The exit code when a check finds a violation.
@@ -248,10 +248,10 @@ fn suite(args: SuiteArgs) -> anyhow::Result<ExitCode> {
     let (table, worst) = suite.table();
     print!("{table}");
     Ok(match worst {
-        Worst::Valid => ExitCode::SUCCESS,
-        Worst::Unknown => ExitCode::from(EXIT_UNKNOWN),
-        Worst::Failed => ExitCode::FAILURE,
-        Worst::Anomaly => ExitCode::from(EXIT_VIOLATION),
+        WorstResult::Valid => ExitCode::SUCCESS,
+        WorstResult::Unknown => ExitCode::from(EXIT_UNKNOWN),
+        WorstResult::Failed => ExitCode::FAILURE,
+        WorstResult::Anomaly => ExitCode::from(EXIT_VIOLATION),
     })
 }
 
@@ -295,7 +295,7 @@ fn print(outcome: &Outcome, plan: &Plan) {
             fault["note"].as_str().unwrap_or("")
         );
     }
-    println!("reads {}", outcome.looks);
+    println!("reads {}", outcome.reads);
     outcome.skipped.iter().for_each(|what| println!("SKIPPED  {what}"));
     outcome.void.iter().for_each(|what| println!("VOID     {what}"));
     outcome.verdict.counts.iter().for_each(|(name, count)| println!("{count:>8} {name}"));

@@ -29,7 +29,7 @@ use crate::workload::setup::position_of;
 use crate::workload::{Work, Workload};
 
 /// The time between the start of the clients and the first fault.
-const CALM: Duration = Duration::from_secs(3);
+const WARM_UP: Duration = Duration::from_secs(3);
 /// The maximum number of nodes that join during a run.
 const SPARES_MAX: u64 = 40;
 /// The size of a node's own disk, in MiB.
@@ -101,7 +101,7 @@ pub struct Outcome {
     pub ok: u64,
     /// Statistics of reads and searches. Clients send them to another node when one does not respond.
     #[serde(default)]
-    pub looks: Value,
+    pub reads: Value,
     /// The result of the checkers.
     pub verdict: Verdict,
 }
@@ -237,7 +237,7 @@ async fn inject_faults(
     probes: Option<Probes>,
 ) -> anyhow::Result<(Vec<InjectedFault>, Vec<u64>, Vec<Disk>)> {
     let end = tokio::time::Instant::now() + plan.time;
-    tokio::time::sleep(CALM.min(plan.time)).await;
+    tokio::time::sleep(WARM_UP.min(plan.time)).await;
     let (of_money, mut others): (Vec<Fault>, Vec<Fault>) = faults.iter().partition(|fault| fault.is_of_money());
     others.retain(|fault| !matches!(fault, Fault::ArchiveNow | Fault::Grow));
     let mut money = MoneyFaults::start(nemesis.cluster, nemesis.recorder, of_money, Draw::of(plan.seed, "money", 0)).await?;
@@ -306,10 +306,10 @@ fn outcome(plan: &Plan, (begun, records): (u64, &[Record]), verdict: Verdict, st
     let faults = struck.iter().map(|struck| {
         let back = struck.without_writes.map(|gap| gap.as_secs_f64()).or_else(|| crate::store::recovery_seconds(records, struck));
         json!({"fault": struck.fault.name(), "from_s": struck.from as f64 / 1e9, "to_s": struck.to as f64 / 1e9, "note": struck.note,
-               "without_service_s": back, "looks": check::read_availability::within(records, struck.from, struck.to).json()})
+               "without_service_s": back, "reads": check::read_availability::within(records, struck.from, struck.to).json()})
     });
-    let looks = check::read_availability::within(records, 0, u64::MAX).json();
-    Outcome { valid: valid.into(), void, skipped, faults: faults.collect(), operations, ok, looks, verdict }
+    let reads = check::read_availability::within(records, 0, u64::MAX).json();
+    Outcome { valid: valid.into(), void, skipped, faults: faults.collect(), operations, ok, reads, verdict }
 }
 
 /// The path of libfaketime in common distributions.

@@ -34,7 +34,7 @@ pub struct Suite {
 
 /// The worst result of any run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Worst {
+pub enum WorstResult {
     Valid,
     /// A run is void, or not everything could be checked.
     Unknown,
@@ -152,9 +152,9 @@ impl Suite {
     }
 
     /// The tables of completed runs in Markdown: one line per run, and one line per fault. Also returns the worst of their results.
-    pub fn table(&self) -> (String, Worst) {
+    pub fn table(&self) -> (String, WorstResult) {
         let head = "| run | operations | faults | no writes for, p50 | max | reads: all, failed, over 1 s | valid |\n";
-        let (mut text, mut worst) = (format!("{head}|---|---|---|---|---|---|---|\n"), Worst::Valid);
+        let (mut text, mut worst) = (format!("{head}|---|---|---|---|---|---|---|\n"), WorstResult::Valid);
         let mut by_fault: BTreeMap<String, Vec<f64>> = BTreeMap::new();
         for cell in self.cells() {
             let folder = self.folder.join(&cell.name);
@@ -162,11 +162,11 @@ impl Suite {
             let line = match (done(&folder), failed) {
                 (Some(outcome), _) => {
                     worst = worst.max(match outcome.valid.as_str() {
-                        "true" => Worst::Valid,
-                        "false" => Worst::Anomaly,
+                        "true" => WorstResult::Valid,
+                        "false" => WorstResult::Anomaly,
                         // This machine or binary does not support the fault. The table says so.
-                        _ if outcome.faults.is_empty() && !outcome.skipped.is_empty() => Worst::Valid,
-                        _ => Worst::Unknown,
+                        _ if outcome.faults.is_empty() && !outcome.skipped.is_empty() => WorstResult::Valid,
+                        _ => WorstResult::Unknown,
                     });
                     for fault in &outcome.faults {
                         let name = fault["fault"].as_str().unwrap_or_default().to_owned();
@@ -175,7 +175,7 @@ impl Suite {
                     row(&cell.name, &outcome)
                 }
                 (None, Some(why)) => {
-                    worst = worst.max(Worst::Failed);
+                    worst = worst.max(WorstResult::Failed);
                     let why = why.lines().next().unwrap_or_default().to_owned();
                     format!("| {} | failed: {why} | | | | | |", cell.name)
                 }
@@ -227,13 +227,13 @@ fn row(name: &str, outcome: &Outcome) -> String {
         (false, false) => format!("{} (skipped {})", outcome.valid, outcome.skipped.join("; ")),
         (true, _) => outcome.valid.clone(),
     };
-    let look = |name: &str| outcome.looks[name].as_u64().unwrap_or(0);
-    let looks = match look("all") {
+    let read_count = |name: &str| outcome.reads[name].as_u64().unwrap_or(0);
+    let reads = match read_count("all") {
         0 => "-".to_owned(),
-        all => format!("{all}, {}, {}", look("failed"), look("slow")),
+        all => format!("{all}, {}, {}", read_count("failed"), read_count("slow")),
     };
     let (half, most) = (at(&without, 0.5), at(&without, 1.0));
-    format!("| {name} | {} | {} | {half} | {most} | {looks} | {valid} |", outcome.operations, outcome.faults.len())
+    format!("| {name} | {} | {} | {half} | {most} | {reads} | {valid} |", outcome.operations, outcome.faults.len())
 }
 
 /// The value that this share of the sorted values does not exceed.

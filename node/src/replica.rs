@@ -59,7 +59,7 @@ pub struct Replica<M> {
 #[derive(Default)]
 struct Reached {
     applied: AtomicU64,
-    told: AtomicU64,
+    published: AtomicU64,
 }
 
 impl<M> Clone for Replica<M> {
@@ -90,7 +90,7 @@ impl<M: Machine> Replica<M> {
 
     /// Whether the changes up to a log index were published to the feed and its journal.
     pub fn has_published(&self, index: u64) -> bool {
-        self.reached.told.load(Ordering::Acquire) >= index
+        self.reached.published.load(Ordering::Acquire) >= index
     }
 
     /// The state machine that applies a group's log to this replica and publishes the changes to `feed`. If the group was stopped and is
@@ -129,7 +129,7 @@ impl<M: Machine> Applier<M> {
             self.reached.applied.store(index, Ordering::Release);
         }
         self.feed.reset(self.group);
-        self.reached.told.store(index, Ordering::Release);
+        self.reached.published.store(index, Ordering::Release);
     }
 }
 
@@ -168,7 +168,7 @@ impl<M: Machine> StateMachine for Applier<M> {
             self.feed.publish(position.group, position.index, &self.changes);
             self.feed.journal().entry(position.group, position.index, Timestamp(stamp.at_us), &mut self.changes);
         }
-        self.reached.told.store(position.index, Ordering::Release);
+        self.reached.published.store(position.index, Ordering::Release);
         Ok(())
     }
 

@@ -41,9 +41,9 @@ pub struct Replies {
 pub struct Callback<T>(Box<dyn FnOnce(T) + Send>);
 
 impl<T> Callback<T> {
-    /// Calls `told` once, or drops it if openraft never responds.
-    pub fn new(told: impl FnOnce(T) + Send + 'static) -> Self {
-        Self(Box::new(told))
+    /// Calls `callback` once, or drops it if openraft never responds.
+    pub fn new(callback: impl FnOnce(T) + Send + 'static) -> Self {
+        Self(Box::new(callback))
     }
 }
 

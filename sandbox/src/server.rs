@@ -34,7 +34,7 @@ pub async fn serve(listener: TcpListener, provider: Arc<Provider>, stop: impl Fu
         tokio::select! {
             () = &mut stop => return,
             accepted = listener.accept() => match accepted {
-                Ok((stream, _)) => drop(tokio::spawn(converse(stream, Arc::clone(&provider)))),
+                Ok((stream, _)) => drop(tokio::spawn(serve_connection(stream, Arc::clone(&provider)))),
                 // There is no free file descriptor, or the client has disconnected.
                 Err(_) => tokio::time::sleep(Duration::from_millis(50)).await,
             },
@@ -42,7 +42,7 @@ pub async fn serve(listener: TcpListener, provider: Arc<Provider>, stop: impl Fu
     }
 }
 
-async fn converse(stream: TcpStream, provider: Arc<Provider>) {
+async fn serve_connection(stream: TcpStream, provider: Arc<Provider>) {
     let _ = stream.set_nodelay(true);
     let service = service_fn(move |request| {
         let provider = Arc::clone(&provider);

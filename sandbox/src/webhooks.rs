@@ -13,7 +13,7 @@ use boxoffice_node::new_id;
 use boxoffice_node::payments::signature;
 
 /// Concurrent deliveries.
-const AT_ONCE: usize = 16;
+const CONCURRENCY: usize = 16;
 
 /// The timeout of a webhook's response.
 const RESPONSE_MAX: Duration = Duration::from_secs(3);
@@ -44,7 +44,7 @@ impl WebhookSender {
     /// Never returns.
     pub async fn run(self, provider: Arc<Provider>) {
         loop {
-            let (events, next_ms) = provider.due(AT_ONCE).await;
+            let (events, next_ms) = provider.due(CONCURRENCY).await;
             if provider.is_down() {
                 tokio::time::sleep(DOWN_PAUSE).await;
                 continue;
@@ -54,7 +54,7 @@ impl WebhookSender {
                 let _ = tokio::time::timeout(wait.min(IDLE), provider.bell.notified()).await;
                 continue;
             }
-            let sent = futures::stream::iter(events).map(|event| self.deliver(event)).buffer_unordered(AT_ONCE);
+            let sent = futures::stream::iter(events).map(|event| self.deliver(event)).buffer_unordered(CONCURRENCY);
             provider.record_deliveries(sent.collect().await);
         }
     }

@@ -11,7 +11,7 @@ use tantivy::{IndexReader, IndexWriter, ReloadPolicy, Searcher};
 
 use crate::Fingerprints;
 use crate::index_dir::Generation;
-use crate::schema::{CONTENT_PRINT, FIGURES_PRINT, Fields, ID_HIGH, ID_LOW, schema};
+use crate::schema::{CONTENT_FINGERPRINT, FIGURES_FINGERPRINT, Fields, ID_HIGH, ID_LOW, schema};
 use crate::storage::Storage;
 use crate::tables::Tables;
 use crate::text;
@@ -131,7 +131,7 @@ pub(crate) fn fingerprints(searcher: &Searcher) -> tantivy::Result<Vec<(u128, Fi
     for segment in searcher.segment_readers() {
         let columns = segment.fast_fields();
         let (high, low) = (columns.u64(ID_HIGH)?, columns.u64(ID_LOW)?);
-        let (content, figures) = (columns.u64(CONTENT_PRINT)?, columns.u64(FIGURES_PRINT)?);
+        let (content, figures) = (columns.u64(CONTENT_FINGERPRINT)?, columns.u64(FIGURES_FINGERPRINT)?);
         for doc in segment.doc_ids_alive() {
             let number = |column: &Column<u64>| column.first(doc).unwrap_or(0);
             let id = u128::from(number(&high)) << 64 | u128::from(number(&low));

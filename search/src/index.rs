@@ -20,7 +20,7 @@ use crate::query::{Part, required_parts};
 use crate::rank::{Ranking, TopHits};
 use crate::schema::{Fields, VERSION};
 use crate::suggest::{Suggestion, suggest};
-use crate::weights::NOTHING_ASKED;
+use crate::weights::EMPTY_QUERY;
 use crate::{Cursor, Effort, EventDoc, Fingerprints, HITS_MAX, Hits, Query, SearchError};
 
 /// A handle to the index of this node. Clones share it.
@@ -223,7 +223,7 @@ fn find(fields: &Fields, view: &View, query: &Query, limit: usize, after: Option
         for (at, (segment, tables)) in segments.iter().zip(&view.tables).enumerate() {
             let mut matches = Matches::find(segment, of_segment(&needed, at), &of_segment(&pairs, at))?;
             if parts.is_empty() {
-                matches.weights.fill(NOTHING_ASKED);
+                matches.weights.fill(EMPTY_QUERY);
             }
             filters::narrow(&mut matches, segment, tables, query, now_us)?;
             found.push(matches);

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use tempfile::TempDir;
 
 use crate::rank::{Ranking, packed, score};
-use crate::weights::{Grade, NOTHING_ASKED, PAIR, TYPED, UNFINISHED, Weight};
+use crate::weights::{EMPTY_QUERY, Grade, PAIR, TYPED, UNFINISHED, Weight};
 use crate::{Availability, EventDoc, Index, Query, text};
 
 const NOW: u64 = 1_780_000_000_000_000;
@@ -73,7 +73,7 @@ fn indexed(event: &EventDoc) -> (BTreeMap<String, Grade>, Vec<String>) {
 fn weight(event: &EventDoc, query: &Query) -> Option<Weight> {
     let (words, pairs) = indexed(event);
     let asked = text::cut(&query.text);
-    let mut sum = if asked.is_empty() { NOTHING_ASKED } else { 0 };
+    let mut sum = if asked.is_empty() { EMPTY_QUERY } else { 0 };
     for (at, word) in asked.iter().enumerate() {
         let open = at + 1 == asked.len() && !query.text.ends_with(' ');
         let ways = words.iter().filter_map(|(own, grade)| {

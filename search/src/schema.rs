@@ -14,8 +14,8 @@ pub(crate) const ID_HIGH: &str = "id_high";
 pub(crate) const ID_LOW: &str = "id_low";
 pub(crate) const RANK: &str = "rank";
 pub(crate) const MONTH: &str = "month";
-pub(crate) const CONTENT_PRINT: &str = "content_print";
-pub(crate) const FIGURES_PRINT: &str = "figures_print";
+pub(crate) const CONTENT_FINGERPRINT: &str = "content_print";
+pub(crate) const FIGURES_FINGERPRINT: &str = "figures_print";
 pub(crate) const STARTS_AT: &str = "starts_at";
 pub(crate) const STARTS_LOCAL: &str = "starts_local";
 pub(crate) const OVER_AT: &str = "over_at";
@@ -100,7 +100,7 @@ pub(crate) fn schema() -> Schema {
     for name in [NAME_SHOWN, PERFORMER_SHOWN, VENUE_SHOWN, CITY_SHOWN, CATEGORY_SHOWN] {
         schema.add_text_field(name, shown.clone());
     }
-    let numbers = [ID_HIGH, ID_LOW, RANK, MONTH, CONTENT_PRINT, FIGURES_PRINT, CURRENCY, FROM_PRICE, AVAILABILITY, ON_SALE];
+    let numbers = [ID_HIGH, ID_LOW, RANK, MONTH, CONTENT_FINGERPRINT, FIGURES_FINGERPRINT, CURRENCY, FROM_PRICE, AVAILABILITY, ON_SALE];
     for name in numbers.into_iter().chain([STARTS_AT, STARTS_LOCAL, OVER_AT]) {
         schema.add_u64_field(name, FAST);
     }
@@ -130,8 +130,8 @@ impl Fields {
             id_low: field(ID_LOW)?,
             rank: field(RANK)?,
             month: field(MONTH)?,
-            content_print: field(CONTENT_PRINT)?,
-            figures_print: field(FIGURES_PRINT)?,
+            content_print: field(CONTENT_FINGERPRINT)?,
+            figures_print: field(FIGURES_FINGERPRINT)?,
             name_shown: field(NAME_SHOWN)?,
             performer_shown: field(PERFORMER_SHOWN)?,
             venue_shown: field(VENUE_SHOWN)?,

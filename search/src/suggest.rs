@@ -18,7 +18,7 @@ use crate::query::{first_words, prefix_query};
 use crate::rank::{Ranking, score};
 use crate::schema::{CITY_SHOWN, Fields, NAME_SHOWN, OVER_AT, PERFORMER_SHOWN, RANK, VENUE_SHOWN};
 use crate::text;
-use crate::weights::NOTHING_ASKED;
+use crate::weights::EMPTY_QUERY;
 
 /// Most suggestions in one result.
 pub const SUGGESTIONS_MAX: usize = 20;
@@ -171,7 +171,7 @@ impl SegmentCollector for SegmentGroups {
         if self.over_at.first(doc).is_some_and(|at| at <= self.now_us) {
             return;
         }
-        let hit = Group { score: score(NOTHING_ASKED, self.ranking.factor(self.packed.first(doc).unwrap_or(0))), events: 1 };
+        let hit = Group { score: score(EMPTY_QUERY, self.ranking.factor(self.packed.first(doc).unwrap_or(0))), events: 1 };
         for ordinal in column.ords().values_for_doc(doc) {
             self.groups.entry(ordinal).or_default().add(hit);
         }

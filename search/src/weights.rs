@@ -46,7 +46,7 @@ pub(crate) const PAIR: Weights = [15; 6];
 /// Filters add no weight.
 pub(crate) const FILTER: Weights = [0; 6];
 /// The weight of each event if the query has no words.
-pub(crate) const NOTHING_ASKED: Weight = 10;
+pub(crate) const EMPTY_QUERY: Weight = 10;
 
 #[cfg(test)]
 mod tests {

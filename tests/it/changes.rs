@@ -273,12 +273,12 @@ async fn a_webhook_is_its_owners_and_can_be_tried_and_replayed() {
     let rotated = staff.post(&format!("{path}/rotate"), &json!({})).await.expect(200);
     assert!(rotated["secret"] != made["secret"] && rotated["old_secret_until"].is_string(), "{rotated}");
     shop::buy(&buyer(1), &event, 1).await;
-    let told = shop::eventually("the sale is told", TIMEOUT, async || {
+    let received = shop::eventually("the sale is told", TIMEOUT, async || {
         receiver.accepted().into_iter().find(|message| message.json()["type"] != "webhook.test")
     })
     .await;
-    assert_eq!((told.header("webhook-signature").split(' ').count(), &told.json()["type"]), (2, &json!("order.confirmed")));
-    let id = told.header("webhook-id");
+    assert_eq!((received.header("webhook-signature").split(' ').count(), &received.json()["type"]), (2, &json!("order.confirmed")));
+    let id = received.header("webhook-id");
     let times = || receiver.requests().iter().filter(|message| message.header("webhook-id") == id).count();
     let before = times();
     let _ = delivered("replay", &json!({"change": id})).await;

@@ -31,7 +31,7 @@ impl Message {
 }
 
 #[derive(Default)]
-struct Heard {
+struct Inbox {
     status: AtomicU16,
     messages: Mutex<Vec<Message>>,
 }
@@ -39,7 +39,7 @@ struct Heard {
 /// It runs as long as the runtime of its test.
 pub struct Receiver {
     url: String,
-    heard: Arc<Heard>,
+    inbox: Arc<Inbox>,
 }
 
 impl Receiver {
@@ -47,14 +47,14 @@ impl Receiver {
     pub async fn start(status: u16) -> anyhow::Result<Self> {
         let listener = TcpListener::bind("127.0.0.1:0").await?;
         let url = format!("http://{}/in", listener.local_addr()?);
-        let heard = Arc::new(Heard { status: AtomicU16::new(status), ..Heard::default() });
-        let kept = Arc::clone(&heard);
+        let inbox = Arc::new(Inbox { status: AtomicU16::new(status), ..Inbox::default() });
+        let kept = Arc::clone(&inbox);
         tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
                 tokio::spawn(serve(stream, Arc::clone(&kept)));
             }
         });
-        Ok(Self { url, heard })
+        Ok(Self { url, inbox })
     }
 
     pub fn url(&self) -> &str {
@@ -63,12 +63,12 @@ impl Receiver {
 
     /// Changes the status of the responses.
     pub fn set_status(&self, status: u16) {
-        self.heard.status.store(status, Ordering::SeqCst);
+        self.inbox.status.store(status, Ordering::SeqCst);
     }
 
     /// All requests so far.
     pub fn requests(&self) -> Vec<Message> {
-        self.heard.messages.lock().unwrap_or_else(PoisonError::into_inner).clone()
+        self.inbox.messages.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// The accepted requests, in order. Of several with the same id in their body, only the first one.
@@ -89,7 +89,7 @@ fn header<'a>(head: &'a str, name: &str) -> &'a str {
 }
 
 /// Responds to the requests of a connection, one after the other.
-async fn serve(mut stream: TcpStream, heard: Arc<Heard>) -> Option<()> {
+async fn serve(mut stream: TcpStream, inbox: Arc<Inbox>) -> Option<()> {
     let mut bytes = Vec::new();
     loop {
         let head_end = loop {
@@ -105,9 +105,9 @@ async fn serve(mut stream: TcpStream, heard: Arc<Heard>) -> Option<()> {
         }
         let body = String::from_utf8_lossy(&bytes[head_end..end]).into_owned();
         let sent = bytes.drain(..end).skip(head_end).collect();
-        let status = heard.status.load(Ordering::SeqCst);
+        let status = inbox.status.load(Ordering::SeqCst);
         let message = Message { head, body, bytes: sent, taken: (200..300).contains(&status) };
-        heard.messages.lock().unwrap_or_else(PoisonError::into_inner).push(message);
+        inbox.messages.lock().unwrap_or_else(PoisonError::into_inner).push(message);
         stream.write_all(format!("HTTP/1.1 {status} Said\r\ncontent-length: 0\r\n\r\n").as_bytes()).await.ok()?;
     }
 }

@@ -11,7 +11,7 @@ use crate::TlsError;
 use crate::files::{Stamp, stamp};
 
 /// Shortest interval between two checks of the files.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 type Make<T> = Box<dyn Fn() -> Result<T, TlsError> + Send + Sync>;
 
@@ -58,7 +58,7 @@ impl<T> Live<T> {
     fn reload_if_changed(&self) {
         // Another thread is checking the files.
         let Some(mut seen) = self.seen.try_lock() else { return };
-        if seen.looked.elapsed() < LOOK_EVERY {
+        if seen.looked.elapsed() < POLL_INTERVAL {
             return;
         }
         seen.looked = Instant::now();

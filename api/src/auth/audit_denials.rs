@@ -9,7 +9,7 @@ use boxoffice_ledger::ids::UserId;
 use parking_lot::Mutex;
 
 /// Shortest time between two records of the same account and route.
-const AGAIN_AFTER: Duration = Duration::from_secs(600);
+const RECORD_INTERVAL: Duration = Duration::from_secs(600);
 
 /// Most records of one node per minute.
 const PER_MINUTE: u32 = 20;
@@ -46,14 +46,14 @@ impl Denials {
         let mut inner = self.inner.lock();
         let kind = (user, endpoint);
         if inner.kinds.len() >= KINDS_MAX && !inner.kinds.contains_key(&kind) {
-            inner.kinds.retain(|_, seen| seen.noted.is_some_and(|noted| now.duration_since(noted) < AGAIN_AFTER));
+            inner.kinds.retain(|_, seen| seen.noted.is_some_and(|noted| now.duration_since(noted) < RECORD_INTERVAL));
             if inner.kinds.len() >= KINDS_MAX {
                 return None;
             }
         }
         let seen = inner.kinds.entry(kind).or_insert(DenialCount { noted: None, times: 0 });
         seen.times = seen.times.saturating_add(1);
-        let (times, is_due) = (seen.times, seen.noted.is_none_or(|noted| now.duration_since(noted) >= AGAIN_AFTER));
+        let (times, is_due) = (seen.times, seen.noted.is_none_or(|noted| now.duration_since(noted) >= RECORD_INTERVAL));
         if !is_due || !inner.take_record(now) {
             return None;
         }
@@ -85,7 +85,7 @@ mod tests {
         assert!((0..50).all(|_| denials.add(UserId(1), ONE, now).is_none()));
         assert_eq!(denials.add(UserId(1), OTHER, now), Some(1), "another route");
         assert_eq!(denials.add(UserId(2), ONE, now), Some(1), "another account");
-        assert_eq!(denials.add(UserId(1), ONE, now + AGAIN_AFTER), Some(51));
+        assert_eq!(denials.add(UserId(1), ONE, now + RECORD_INTERVAL), Some(51));
     }
 
     #[test]

@@ -22,8 +22,8 @@ use crate::state::App;
 const ROWS: usize = 200;
 
 /// After each piece, an export rests this many times as long as it took, so that it leaves the processor to the sale.
-const REST: u32 = 15;
-const REST_MAX: Duration = Duration::from_millis(50);
+const PAUSE_FACTOR: u32 = 15;
+const PAUSE_MAX: Duration = Duration::from_millis(50);
 
 /// How long the names of one piece may take to load.
 const PIECE_TIME: Duration = Duration::from_secs(10);
@@ -83,7 +83,7 @@ pub fn response<I: Copy + Send + Sync + 'static>(app: App, cx: Context, found: F
         let people = people.map_err(|failure| io::Error::other(format!("failed to load names for an export: {failure:?}")))?;
         let begun = Instant::now();
         let bytes = piece(&found, ids, &people, table)?;
-        tokio::time::sleep(begun.elapsed().saturating_mul(REST).min(REST_MAX)).await;
+        tokio::time::sleep(begun.elapsed().saturating_mul(PAUSE_FACTOR).min(PAUSE_MAX)).await;
         Ok::<_, io::Error>(Some((bytes, (app, found, from + ROWS))))
     });
     let mut response = with_media_type("text/csv; charset=utf-8", Body::from_stream(first.chain(rows)));
@@ -96,7 +96,7 @@ fn piece<I: Copy>(found: &Found<I>, ids: &[I], people: &People, table: &Table<I>
     let cells = Cells { currency: found.event.event.terms.currency, zone };
     let mut writer = writer();
     for row in ids.iter().filter_map(|&id| (table.row)(found, id, people, &cells)) {
-        writer.write_record(row.iter().map(|cell| defused(cell).into_owned()))?;
+        writer.write_record(row.iter().map(|cell| escape_formula(cell).into_owned()))?;
     }
     writer.into_inner().map(Bytes::from).map_err(|error| error.into_error())
 }
@@ -113,7 +113,7 @@ fn writer() -> csv::Writer<Vec<u8>> {
 
 /// Puts an apostrophe before text that a spreadsheet would run as a formula: buyers choose their names. Spreadsheets in many countries
 /// split cells at semicolons, so each part between them counts as a cell.
-fn defused(cell: &str) -> Cow<'_, str> {
+fn escape_formula(cell: &str) -> Cow<'_, str> {
     let is_formula = |part: &str| part.trim_start_matches([' ', '"']).starts_with(FORMULA);
     if !cell.split(';').any(is_formula) {
         return cell.into();
@@ -140,7 +140,7 @@ mod tests {
             ("ada@example.org", "ada@example.org"),
             ("25.00", "25.00"),
         ] {
-            assert_eq!(defused(cell), expected);
+            assert_eq!(escape_formula(cell), expected);
         }
     }
 }

@@ -29,12 +29,12 @@ pub struct HttpProblem {
     pub code: Code,
     /// Describes this occurrence.
     pub detail: Cow<'static, str>,
-    pub more: Box<More>,
+    pub more: Box<ProblemDetails>,
 }
 
 /// The optional parts of a problem.
 #[derive(Clone, Debug, Default)]
-pub struct More {
+pub struct ProblemDetails {
     /// Further members of the JSON object.
     pub members: Vec<(&'static str, Value)>,
     /// How long to wait before a retry, in milliseconds.

@@ -66,8 +66,8 @@ impl<T> ListOut<T> {
 }
 
 /// A seat by index and label, as a member of problems.
-pub fn seat_value(seat: SeatIndex, offer: Option<&PriceList>) -> Value {
-    match offer.and_then(|offer| offer.layout.place(seat)) {
+pub fn seat_value(seat: SeatIndex, price_list: Option<&PriceList>) -> Value {
+    match price_list.and_then(|price_list| price_list.layout.place(seat)) {
         Some(place) => json!({
             "index": seat.0, "seat": place.label(), "section": place.section.name, "row": place.row.name, "name": place.seat.name,
         }),
@@ -76,9 +76,9 @@ pub fn seat_value(seat: SeatIndex, offer: Option<&PriceList>) -> Value {
 }
 
 /// An area by index and name with a count, as a member of problems.
-pub fn area_value(area: AreaIndex, offer: Option<&PriceList>, count_name: &str, count: u32) -> Value {
+pub fn area_value(area: AreaIndex, price_list: Option<&PriceList>, count_name: &str, count: u32) -> Value {
     let mut value = json!({"index": area.0, count_name: count});
-    if let Some(found) = offer.and_then(|offer| offer.layout.plan().areas.get(usize::from(area.0))) {
+    if let Some(found) = price_list.and_then(|price_list| price_list.layout.plan().areas.get(usize::from(area.0))) {
         value["area"] = found.name.as_str().into();
     }
     value

@@ -23,8 +23,9 @@ impl From<Failure> for HttpProblem {
     }
 }
 
-/// The problem for a failure. `offer` provides the labels and prices of seats: a handler whose command names seats or areas must pass it.
-pub fn from_failure(failure: Failure, offer: Option<&PriceList>) -> HttpProblem {
+/// The problem for a failure. `price_list` provides the labels and prices of seats: a handler whose command names seats or areas must pass
+/// it.
+pub fn from_failure(failure: Failure, price_list: Option<&PriceList>) -> HttpProblem {
     match failure {
         Failure::Rejected(rejection, revision) => {
             let mut problem = match rejection {
@@ -32,13 +33,13 @@ pub fn from_failure(failure: Failure, offer: Option<&PriceList>) -> HttpProblem 
                     let round = SaleRound { incarnation: revision.incarnation, number: current };
                     HttpProblem::new(Code::SaleRoundChanged, "Seats are on sale again.").with("sale_round", round.to_string().into())
                 }
-                other => from_rejection(other, offer),
+                other => from_rejection(other, price_list),
             };
             problem.more.revision = Some(revision);
             problem
         }
         Failure::Replayed(failure) => {
-            let mut problem = from_failure(*failure, offer);
+            let mut problem = from_failure(*failure, price_list);
             problem.more.replayed = true;
             problem
         }
@@ -97,7 +98,7 @@ pub fn bad_credentials() -> HttpProblem {
     HttpProblem::new(Code::BadCredentials, "There is no account with this e-mail and password.").header(WWW_AUTHENTICATE, BEARER)
 }
 
-fn from_rejection(rejection: Rejection, offer: Option<&PriceList>) -> HttpProblem {
+fn from_rejection(rejection: Rejection, price_list: Option<&PriceList>) -> HttpProblem {
     match rejection {
         Rejection::Malformed { pointer, detail } => HttpProblem::invalid(&[Problem { pointer, code: "invalid", detail }]),
         Rejection::RequestReused => {
@@ -143,18 +144,18 @@ fn from_rejection(rejection: Rejection, offer: Option<&PriceList>) -> HttpProble
         Rejection::ErasureRefused { reason } => erasure_refused(reason),
         Rejection::WrongState { detail } => HttpProblem::new(Code::WrongState, detail),
         Rejection::QueueRefused { reason } => queue_refused(reason),
-        choice => from_choice(choice, offer),
+        choice => from_choice(choice, price_list),
     }
 }
 
 /// The problems for a buyer's choice of seats or terms.
-fn from_choice(rejection: Rejection, offer: Option<&PriceList>) -> HttpProblem {
+fn from_choice(rejection: Rejection, price_list: Option<&PriceList>) -> HttpProblem {
     match rejection {
         Rejection::SoldOut => HttpProblem::new(Code::SoldOut, "Nothing is left at the moment."),
-        Rejection::SeatsUnavailable { conflicts, areas, alternatives } => seats_unavailable(&conflicts, &areas, &alternatives, offer),
+        Rejection::SeatsUnavailable { conflicts, areas, alternatives } => seats_unavailable(&conflicts, &areas, &alternatives, price_list),
         Rejection::NoMatchingSeats => HttpProblem::new(Code::NoMatchingSeats, "No free seats fit the request."),
         Rejection::Orphans { seats } => {
-            let seats: Vec<Value> = seats.iter().map(|&seat| json::seat_value(seat, offer)).collect();
+            let seats: Vec<Value> = seats.iter().map(|&seat| json::seat_value(seat, price_list)).collect();
             let detail = detail_of(seats.iter().map(|seat| format!("Seat {} would be left alone.", label(seat, "seat"))));
             HttpProblem::new(Code::OrphanSeats, detail).with("seats", seats.into())
         }
@@ -261,27 +262,27 @@ fn seats_unavailable(
     conflicts: &[(boxoffice_ledger::model::plan::SeatIndex, boxoffice_ledger::states::SeatState)],
     areas: &[(boxoffice_ledger::model::plan::AreaIndex, u32)],
     alternatives: &[Vec<boxoffice_ledger::model::plan::SeatIndex>],
-    offer: Option<&PriceList>,
+    price_list: Option<&PriceList>,
 ) -> HttpProblem {
     let conflicts: Vec<Value> = conflicts
         .iter()
         .map(|&(seat, state)| {
-            let mut value = json::seat_value(seat, offer);
+            let mut value = json::seat_value(seat, price_list);
             value["state"] = json::seat_state(state).into();
             value
         })
         .collect();
-    let areas: Vec<Value> = areas.iter().map(|&(area, free)| json::area_value(area, offer, "available", free)).collect();
+    let areas: Vec<Value> = areas.iter().map(|&(area, free)| json::area_value(area, price_list, "available", free)).collect();
     let taken = conflicts.iter().map(|seat| format!("Seat {} is {}.", label(seat, "seat"), seat["state"].as_str().unwrap_or("taken")));
     let short = areas.iter().map(|area| format!("Area {} has only {} available.", label(area, "area"), area["available"]));
     let detail = detail_of(taken.chain(short));
     let alternatives: Vec<Value> = alternatives
         .iter()
         .map(|seats| {
-            let labels: Vec<Value> = seats.iter().map(|&seat| json::seat_value(seat, offer)).collect();
+            let labels: Vec<Value> = seats.iter().map(|&seat| json::seat_value(seat, price_list)).collect();
             let mut value = json!({"seats": labels});
-            if let Some((offer, total)) = offer.and_then(|offer| Some((offer, offer.total(seats)?))) {
-                value["total"] = json::money_value(total, offer.currency);
+            if let Some((price_list, total)) = price_list.and_then(|price_list| Some((price_list, price_list.total(seats)?))) {
+                value["total"] = json::money_value(total, price_list.currency);
             }
             value
         })

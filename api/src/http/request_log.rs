@@ -51,8 +51,8 @@ mod tests {
         let (log, now, quick) = (RequestLog::default(), Instant::now(), Duration::from_millis(3));
         assert_eq!(log.sample(409, quick, now), None);
         assert_eq!(log.sample(200, SLOW, now), Some(0));
-        let told = (0..100).filter(|_| log.sample(503, quick, now).is_some()).count();
-        assert_eq!(told, LINES_MAX as usize - 1);
+        let logged = (0..100).filter(|_| log.sample(503, quick, now).is_some()).count();
+        assert_eq!(logged, LINES_MAX as usize - 1);
         assert_eq!(log.sample(504, quick, now + PERIOD), Some(81));
         assert_eq!(log.sample(504, quick, now + PERIOD), Some(0));
     }

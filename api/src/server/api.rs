@@ -70,7 +70,7 @@ impl Api {
             requests: Requests::new(&config.secret, process),
             limits: Limits::new(&config),
             denials: Denials::default(),
-            offers: PriceLists::default(),
+            price_lists: PriceLists::default(),
             cursors: Cursors::new(&config.secret),
             packed: Packed::default(),
             pages: PageCache::default(),

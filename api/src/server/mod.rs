@@ -50,10 +50,10 @@ const SHORT_BYTES_MAX: u64 = 64 * 1024;
 const PROBES_MAX: usize = 64;
 const PROBE_TIME: Duration = Duration::from_secs(2);
 /// How long an idle connection may take to close.
-const IDLE_REST: Duration = Duration::from_secs(1);
+const IDLE_GRACE: Duration = Duration::from_secs(1);
 /// How long the connections of proxies stay open after the shutdown has begun. A proxy may be sending a request on any of them, and cannot
 /// repeat a write that gets no response. So the request is served, and its response closes the connection.
-const PROXY_REST: Duration = Duration::from_secs(1);
+const PROXY_GRACE: Duration = Duration::from_secs(1);
 /// Pause after a connection could not be accepted, such as when the process has no file descriptor left.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
 
@@ -183,7 +183,7 @@ impl Connection {
         let ended = pin!(async {
             let _ = self.ended.wait_for(|ended| *ended).await;
             if is_proxy {
-                Box::pin(tokio::time::sleep(PROXY_REST)).await;
+                Box::pin(tokio::time::sleep(PROXY_GRACE)).await;
             }
         });
         // A proxy relies on the configured time, however busy this node is.
@@ -194,7 +194,7 @@ impl Connection {
         if let Either::Right((ended, mut connection)) = select(connection, poll_when_woken(select(ended, idle))).await {
             connection.as_mut().graceful_shutdown();
             // An idle client may have sent an incomplete head. The server waits only briefly for the rest.
-            let rest = if let Either::Left(_) = ended { app.config.drain_timeout } else { IDLE_REST };
+            let rest = if let Either::Left(_) = ended { app.config.drain_timeout } else { IDLE_GRACE };
             let _ = tokio::time::timeout(rest, connection).await;
         }
     }

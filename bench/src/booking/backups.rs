@@ -14,7 +14,7 @@ use crate::setup::Cluster;
 use boxoffice_node::new_id;
 
 /// The interval at which a backup is polled.
-const LOOK: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The backups that were created during a run.
 #[derive(Clone, Copy, Debug, Default)]
@@ -72,7 +72,7 @@ async fn make(client: &Client, stop: &AtomicBool) -> anyhow::Result<BackupCount>
                     break;
                 }
                 Some("failed") => bail!("a backup failed: {backup}"),
-                _ => tokio::time::sleep(LOOK).await,
+                _ => tokio::time::sleep(POLL_INTERVAL).await,
             }
         }
     }

@@ -14,7 +14,7 @@ use crate::setup::Cluster;
 
 /// The pause between two buyers, and between two reads of a list.
 const BUYERS_APART: Duration = Duration::from_millis(100);
-const READS_APART: Duration = Duration::from_millis(100);
+const READ_INTERVAL: Duration = Duration::from_millis(100);
 /// The timeout of a delivery.
 const TIMEOUT: Duration = Duration::from_secs(120);
 
@@ -54,7 +54,7 @@ pub async fn measure(cluster: &Cluster, event: &str, seats: u32, progress: &Prog
 async fn wait_until_listed(client: &mut Client, path: &str, paid: Instant) -> anyhow::Result<Duration> {
     while client.get(path).await?["data"][0].is_null() {
         ensure!(paid.elapsed() < TIMEOUT, "a purchase does not appear in {path}");
-        sleep(READS_APART).await;
+        sleep(READ_INTERVAL).await;
     }
     Ok(paid.elapsed())
 }

@@ -61,7 +61,7 @@ impl Connection {
                 _ => return Err(Lost::NotSent),
             }
         }
-        match timeout(time_limit, self.converse(request)).await {
+        match timeout(time_limit, self.round_trip(request)).await {
             Ok(Ok(head)) => Ok(Reply { status: head.status, body: &self.inbox[head.bytes..head.bytes + head.body] }),
             _ => {
                 self.stream = None;
@@ -96,7 +96,7 @@ impl Connection {
         String::from_utf8_lossy(&self.inbox).lines().skip(1).take_while(|line| !line.is_empty()).map(str::to_owned).collect()
     }
 
-    async fn converse(&mut self, request: &[u8]) -> io::Result<Head> {
+    async fn round_trip(&mut self, request: &[u8]) -> io::Result<Head> {
         let stream = self.stream.as_mut().ok_or(io::ErrorKind::NotConnected)?;
         self.inbox.clear();
         // A node refuses a body that is too large before it has read all of it. Then the write fails, but there is a response.

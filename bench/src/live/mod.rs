@@ -46,7 +46,7 @@ const OPENING_MAX: usize = 64;
 /// Concurrent buyers.
 const BUYERS: usize = 64;
 /// The maximum number of lost readers whose reason is reported.
-const TOLD_MAX: usize = 5;
+const REPORTED_MAX: usize = 5;
 
 /// Arguments.
 #[derive(Args, Debug)]
@@ -223,7 +223,7 @@ fn read_all(readers: &Arc<Readers>, share: usize) -> anyhow::Result<Part> {
             if let Err(error) = watch(&readers, &part, &opening).await {
                 readers.lost.fetch_add(1, Ordering::Relaxed);
                 let mut reasons = readers.reasons.lock();
-                if reasons.len() < TOLD_MAX {
+                if reasons.len() < REPORTED_MAX {
                     reasons.push(error.to_string());
                 }
             }

@@ -39,7 +39,7 @@ const SLOWEST: f64 = 3.0;
 const TRY_AGAIN_FOR: Duration = Duration::from_secs(10);
 pub const TRY_AGAIN_AFTER: Duration = Duration::from_millis(500);
 /// The interval at which the threshold is compared with the positions of people who wait.
-pub const LOOK: Duration = Duration::from_millis(100);
+pub const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// The sale ends if nothing happens for this long.
 const STALLED: Duration = Duration::from_secs(180);
 
@@ -68,7 +68,7 @@ pub async fn sell(crowd: &Rc<Crowd>, line: Vec<(u64, u32)>) -> anyhow::Result<()
         } else if since.elapsed() > timeout(threshold, crowd.speed) {
             break;
         }
-        sleep(LOOK).await;
+        sleep(POLL_INTERVAL).await;
     }
     crowd.is_closed.set(true);
     while let Some(ended) = buyers.join_next().await {

@@ -12,7 +12,7 @@ use boxoffice_ledger::ids::OrderId;
 use serde_json::{Value, json};
 
 /// The number of violations that are described.
-const TOLD_MAX: usize = 10;
+const REPORTED_MAX: usize = 10;
 
 /// The result of a check.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -39,7 +39,7 @@ impl Check {
         self.checked += 1;
         if !is_right {
             self.violated += 1;
-            if self.violations.len() < TOLD_MAX {
+            if self.violations.len() < REPORTED_MAX {
                 self.violations.push(violation());
             }
         }

@@ -15,7 +15,7 @@ use tokio::task::spawn_local;
 use tokio::time::sleep;
 
 use super::check::{Arrival, Purchase, Visit};
-use super::observer::Situation;
+use super::observer::SaleProgress;
 use super::people::{People, QueuePlace};
 use super::tally::{Kind, Tally};
 use crate::http::connection::{Reply, find, number_field, text_field};
@@ -27,7 +27,7 @@ pub const TIMEOUT: Duration = Duration::from_secs(60);
 /// The longest pause before a retry. A shorter one would flood the nodes while a group has no leader.
 const BACK_OFF_MAX: Duration = Duration::from_millis(400);
 /// The pause of people who wait before they ask for the state again.
-const LOOK_AGAIN: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// See the module.
 pub struct Crowd {
@@ -38,7 +38,7 @@ pub struct Crowd {
     pub rng: RefCell<Rng>,
     /// How many times faster than in reality people choose and pay.
     pub speed: f64,
-    pub situation: RefCell<Situation>,
+    pub situation: RefCell<SaleProgress>,
     /// Set when nobody can buy any more.
     pub is_closed: Cell<bool>,
     /// People who joined after the draw.
@@ -192,7 +192,7 @@ async fn poll_in_turn(crowd: Rc<Crowd>, turns: Rc<Turns>) {
             if crowd.is_over() {
                 break;
             }
-            sleep(LOOK_AGAIN).await;
+            sleep(POLL_INTERVAL).await;
         }
         let begun = crowd.elapsed();
         let read = |reply: Reply<'_>| (reply.status != 200).then(|| summarize("poll", &reply));

@@ -27,7 +27,7 @@ use crate::setup;
 
 /// How long the nodes may take to reach a common index, and the payment provider to settle.
 const TIMEOUT: Duration = Duration::from_secs(60);
-const LOOK: Duration = Duration::from_millis(200);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// Passes the ids of the join list on, in order. Each part is read from another node.
 ///
@@ -185,7 +185,7 @@ async fn common_digest(nodes: &[&Api], group: u32) -> anyhow::Result<Digests> {
             return Ok(Digests { group, index, by_node });
         }
         ensure!(since.elapsed() < TIMEOUT, "the nodes did not reach a common index");
-        sleep(LOOK).await;
+        sleep(POLL_INTERVAL).await;
     }
 }
 
@@ -200,6 +200,6 @@ pub async fn retry_until_equal<T>(mut compare: impl AsyncFnMut() -> anyhow::Resu
         if is_right(&found) || since.elapsed() > TIMEOUT {
             return Ok(found);
         }
-        sleep(LOOK * 5).await;
+        sleep(POLL_INTERVAL * 5).await;
     }
 }

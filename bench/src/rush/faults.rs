@@ -20,11 +20,11 @@ use super::timeline::Timeline;
 /// How long a killed node is down.
 const DOWN: Duration = Duration::from_secs(5);
 /// The interval at which the progress is compared with the faults that are due.
-const LOOK: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// The work that a fault interrupts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum During {
+pub enum FaultPhase {
     /// The share of people who have joined early.
     Join,
     /// The share of seats that are sold.
@@ -34,7 +34,7 @@ pub enum During {
 /// Kills the leader when this share of the work is done. Its text form is `kill-leader@join:50%`.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Fault {
-    pub during: During,
+    pub during: FaultPhase,
     pub share: f64,
 }
 
@@ -47,8 +47,8 @@ impl FromStr for Fault {
             .and_then(|rest| rest.split_once(':'))
             .ok_or_else(|| "write kill-leader@join:PERCENT% or kill-leader@sold:PERCENT%".to_owned())?;
         let during = match work {
-            "join" => During::Join,
-            "sold" => During::Sold,
+            "join" => FaultPhase::Join,
+            "sold" => FaultPhase::Sold,
             other => return Err(format!("{other}: expected join or sold")),
         };
         Ok(Self { during, share: percent(share)? })
@@ -123,8 +123,8 @@ impl Plan {
         while !faults.is_empty() && !crowd.is_over() {
             let is_due = |fault: &Fault| {
                 let (done, all) = match fault.during {
-                    During::Join => (crowd.tally.count(Kind::Join) as f64, self.early),
-                    During::Sold => (f64::from(crowd.tally.sold.get()), self.seats),
+                    FaultPhase::Join => (crowd.tally.count(Kind::Join) as f64, self.early),
+                    FaultPhase::Sold => (f64::from(crowd.tally.sold.get()), self.seats),
                 };
                 done >= fault.share * f64::from(all)
             };
@@ -133,7 +133,7 @@ impl Plan {
                     faults.swap_remove(place);
                     self.kill_leader().await?;
                 }
-                None => sleep(LOOK).await,
+                None => sleep(POLL_INTERVAL).await,
             }
         }
         Ok(faults.len())
@@ -170,8 +170,8 @@ mod tests {
 
     #[test]
     fn faults_have_a_text_form() {
-        assert_eq!("kill-leader@join:50%".parse(), Ok(Fault { during: During::Join, share: 0.5 }));
-        assert_eq!("kill-leader@sold:40%".parse(), Ok(Fault { during: During::Sold, share: 0.4 }));
+        assert_eq!("kill-leader@join:50%".parse(), Ok(Fault { during: FaultPhase::Join, share: 0.5 }));
+        assert_eq!("kill-leader@sold:40%".parse(), Ok(Fault { during: FaultPhase::Sold, share: 0.4 }));
         for bad in
             ["kill-leader", "kill-leader@sold", "kill-leader@poll:5%", "kill-leader@join:101%", "kill-leader@join:x", "pause@join:5%"]
         {

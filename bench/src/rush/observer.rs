@@ -26,7 +26,7 @@ const READY_MAX: Duration = Duration::from_secs(180);
 
 /// The state of a queue and its sale, confirmed by a quorum.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Situation {
+pub struct SaleProgress {
     /// The state of the queue, such as `joining`.
     pub queue: String,
     /// People with a lower position may enter.
@@ -38,7 +38,7 @@ pub struct Situation {
     pub sold: u64,
 }
 
-impl Situation {
+impl SaleProgress {
     /// Whether every seat is sold.
     pub fn is_sold_out(&self) -> bool {
         self.sold > 0 && self.available + self.held == 0
@@ -69,7 +69,7 @@ impl Observer {
         }
     }
 
-    async fn read_situation(&self, crowd: &Crowd) -> anyhow::Result<Situation> {
+    async fn read_situation(&self, crowd: &Crowd) -> anyhow::Result<SaleProgress> {
         let begun = crowd.elapsed();
         let queue = self.staff.get(&format!("/event/{}/queue?consistency=linearizable", crowd.event)).await?;
         let threshold = hexadecimal(&queue["threshold"]).context("the queue has no threshold")?;
@@ -78,7 +78,7 @@ impl Observer {
         let number = |name: &str| sale[name].as_u64().with_context(|| format!("the sale has no {name}"));
         let (available, held, sold) = (number("available")?, number("held")?, number("sold")?);
         let text = |name: &str| queue[name].as_str().map(str::to_owned);
-        Ok(Situation { queue: text("state").unwrap_or_default(), threshold, round: text("sale_round"), available, held, sold })
+        Ok(SaleProgress { queue: text("state").unwrap_or_default(), threshold, round: text("sale_round"), available, held, sold })
     }
 }
 
@@ -225,7 +225,7 @@ mod tests {
 
     #[test]
     fn a_sale_is_over_when_nothing_is_held() {
-        let situation = |available, held, sold| Situation { available, held, sold, ..Situation::default() };
+        let situation = |available, held, sold| SaleProgress { available, held, sold, ..SaleProgress::default() };
         assert!(!situation(0, 0, 0).is_sold_out() && !situation(0, 1, 9).is_sold_out() && !situation(1, 0, 9).is_sold_out());
         assert!(situation(0, 0, 9).is_sold_out());
     }

@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 use tokio::time::sleep;
 
-use super::buying::{Buyer, CHOOSE, Held, HoldResult, LOOK, PAY, TRY_AGAIN_AFTER};
+use super::buying::{Buyer, CHOOSE, Held, HoldResult, PAY, POLL_INTERVAL, TRY_AGAIN_AFTER};
 use super::crowd::{Crowd, TIMEOUT, summarize};
 use super::observer::position;
 use super::people::TOUT_EVERY;
@@ -47,7 +47,7 @@ pub async fn visit(crowd: Rc<Crowd>, person: u32) -> anyhow::Result<()> {
         let Some((next, position)) = join_again(&mut buyer, number).await else { break };
         number = next;
         while crowd.situation.borrow().threshold <= position && !crowd.is_over() {
-            sleep(LOOK).await;
+            sleep(POLL_INTERVAL).await;
         }
     }
     Ok(())

@@ -24,7 +24,7 @@ const REST: Duration = Duration::from_secs(3);
 const IDLE: Duration = Duration::from_secs(5);
 const CATCH_UP: Duration = Duration::from_secs(1);
 /// How often a condition is checked, and for how long.
-const LOOK: Duration = Duration::from_millis(250);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 const TIMEOUT: Duration = Duration::from_secs(180);
 
 /// A sale that is ready to begin.
@@ -148,7 +148,7 @@ async fn wait(what: &str, mut is_done: impl AsyncFnMut() -> anyhow::Result<bool>
     let since = Instant::now();
     while !is_done().await? {
         ensure!(since.elapsed() < TIMEOUT, "timed out waiting for {what}");
-        sleep(LOOK).await;
+        sleep(POLL_INTERVAL).await;
     }
     Ok(())
 }

@@ -17,12 +17,12 @@ const NOW: u64 = 1_725_148_800_000_000;
 /// Slightly below the current result.
 const FLOOR: f64 = 0.97;
 
-struct Judged {
+struct RatedQuery {
     query: String,
     judgements: Vec<(u32, Vec<(String, String)>)>,
 }
 
-fn judged() -> Vec<Judged> {
+fn judged() -> Vec<RatedQuery> {
     let lines = JUDGED.lines().filter(|line| !line.is_empty() && !line.starts_with('#'));
     let judgement = |text: &str| {
         let (grade, conditions) = text.trim().split_once(' ').unwrap();
@@ -32,7 +32,7 @@ fn judged() -> Vec<Judged> {
     lines
         .map(|line| {
             let mut parts = line.split('|');
-            Judged { query: parts.next().unwrap().trim().to_owned(), judgements: parts.map(judgement).collect() }
+            RatedQuery { query: parts.next().unwrap().trim().to_owned(), judgements: parts.map(judgement).collect() }
         })
         .collect()
 }
@@ -52,7 +52,7 @@ fn holds(event: &EventDoc, field: &str, words: &str) -> bool {
     }
 }
 
-fn grade(event: &EventDoc, judged: &Judged) -> u32 {
+fn grade(event: &EventDoc, judged: &RatedQuery) -> u32 {
     let judgement = judged.judgements.iter().find(|(_, conditions)| conditions.iter().all(|(field, words)| holds(event, field, words)));
     judgement.map_or(0, |(grade, _)| *grade)
 }

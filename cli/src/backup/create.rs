@@ -42,7 +42,7 @@ use boxoffice_node::new_id;
 use boxoffice_node::process::secret;
 
 /// The interval at which the progress of the backup is polled.
-const LOOK: Duration = Duration::from_millis(300);
+const POLL_INTERVAL: Duration = Duration::from_millis(300);
 /// In effect no limit: nothing else uses the disk of a stopped node.
 const OFFLINE_MIB_PER_SECOND: u32 = 100_000;
 /// The cut is this long after the last wall time in the logs. Timestamps can be a few microseconds ahead of the wall time, because a new
@@ -106,7 +106,7 @@ async fn online(args: &CreateArgs) -> anyhow::Result<Value> {
 }
 
 async fn wait(client: &Client, id: &str) -> anyhow::Result<Value> {
-    let mut told = String::new();
+    let mut last_printed = String::new();
     loop {
         let backup = client.get(&format!("/backup/{id}")).await?;
         let line = match backup["state"].as_str() {
@@ -115,11 +115,11 @@ async fn wait(client: &Client, id: &str) -> anyhow::Result<Value> {
             Some("running") => format!("{id}: {} of {} groups, {} bytes read", backup["groups_done"], backup["groups"], backup["bytes"]),
             _ => format!("{id}: waiting to start"),
         };
-        if line != told {
+        if line != last_printed {
             print_progress(line.clone());
-            told = line;
+            last_printed = line;
         }
-        tokio::time::sleep(LOOK).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 

@@ -21,7 +21,7 @@ use crate::terminal::output::Output;
 use boxoffice_node::new_id;
 
 /// The interval between progress messages.
-const TELL: Duration = Duration::from_secs(2);
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Works with events.
 #[derive(Subcommand)]
@@ -121,15 +121,15 @@ async fn import(args: ImportArgs) -> anyhow::Result<ExitCode> {
     let mut report = Report::default();
     let wanted = read_files(&args, &mut report)?;
     let begun = Instant::now();
-    let mut told = begun;
+    let mut printed_at = begun;
     let mut done = 0;
     for batch in wanted.chunks(IMPORT_BATCH) {
         let events: Vec<&Listing> = batch.iter().map(|(_, listing)| listing).collect();
         let response = client.import_listings(&events, &terms).await?;
         report.take(batch, &response);
         done += batch.len();
-        if told.elapsed() >= TELL || done == wanted.len() {
-            told = Instant::now();
+        if printed_at.elapsed() >= PROGRESS_INTERVAL || done == wanted.len() {
+            printed_at = Instant::now();
             let rate = done as f64 / begun.elapsed().as_secs_f64().max(0.001);
             eprintln!("{done} of {} events, {rate:.0} a second", wanted.len());
         }

@@ -52,15 +52,15 @@ pub async fn run(args: &BootstrapArgs) -> anyhow::Result<ExitCode> {
         Some(path) => target_of(&read_config_anywhere(path)?, args.connection.named_endpoints(), wait)?,
         None => args.connection.target()?,
     };
-    let (client, begun, mut told) = (Client::new(target.endpoints.clone(), target.token)?, Instant::now(), String::new());
+    let (client, begun, mut last_printed) = (Client::new(target.endpoints.clone(), target.token)?, Instant::now(), String::new());
     let created = loop {
         match try_bootstrap(&client).await {
             Ok(created) => break created,
             Err(error) if is_temporary(&error) && begun.elapsed() < wait => {
                 let why = if let ClientError::Refused { detail, .. } = error { detail } else { error.to_string() };
-                if why != told {
+                if why != last_printed {
                     eprintln!("waiting: {why}");
-                    told = why;
+                    last_printed = why;
                 }
             }
             Err(error) => return Err(error).context("cannot bootstrap the cluster"),

@@ -89,8 +89,8 @@ fn of_directory(dir: &std::path::Path, config: Option<&PathBuf>) -> anyhow::Resu
     let config = config.map(|path| boxoffice_node::process::settings::read(path)).transpose()?;
     let dir = DataDir::open(dir)?;
     let counts = counts_of(&dir, config.map(|config| config.groups))?;
-    let told = |group| eprintln!("replaying group {group} of {}", counts.all().count());
-    let machines = Machines::replay(&dir, counts, Until::Committed, told)?;
+    let print_progress = |group| eprintln!("replaying group {group} of {}", counts.all().count());
+    let machines = Machines::replay(&dir, counts, Until::Committed, print_progress)?;
     eprintln!("note: groups are not compared with each other, because one node's files lack the records in transit between them");
     let mut report = Report { cluster: dir.cluster().0.clone(), ..Report::default() };
     let elsewhere: Vec<u32> = counts.all().filter(|group| !dir.shard().holds(*group)).map(|group| group.0).collect();

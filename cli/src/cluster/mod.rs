@@ -33,7 +33,7 @@ use super::terminal::output::Output;
 use coverage::HOLDERS_MIN;
 
 /// The interval at which a command polls while it waits.
-const LOOK_EVERY: Duration = Duration::from_millis(500);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Manages the members of a cluster.
 #[derive(Subcommand)]
@@ -167,7 +167,7 @@ async fn wait_for_member(
     timeout: Duration,
     is_settled: impl Fn(&MemberView) -> bool,
 ) -> anyhow::Result<MemberView> {
-    let (begun, mut told) = (Instant::now(), String::new());
+    let (begun, mut last_printed) = (Instant::now(), String::new());
     loop {
         let now = member(client, node).await?;
         if is_settled(&now) {
@@ -176,9 +176,9 @@ async fn wait_for_member(
         let why = now.note.as_deref().map_or(String::new(), |note| format!("; {note}"));
         let text =
             format!("n{node} leads {} groups, votes in {}, follows {}{why}", now.leader_groups, now.voter_groups, now.learner_groups);
-        if told != text {
+        if last_printed != text {
             eprintln!("{text}");
-            told = text;
+            last_printed = text;
         }
         if begun.elapsed() >= timeout {
             bail!(
@@ -186,6 +186,6 @@ async fn wait_for_member(
                 timeout.as_secs()
             );
         }
-        tokio::time::sleep(LOOK_EVERY).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }

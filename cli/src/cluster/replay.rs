@@ -68,9 +68,9 @@ pub fn run(args: &ReplayArgs) -> anyhow::Result<ExitCode> {
     let kind = kind_of(&dir, config.map(|config| config.groups), group)?;
     let until = args.until.unwrap_or(Until::Committed);
     let mut result = match kind {
-        GroupKind::Catalog => told(kind, group, &replay::<CatalogLedger>(&dir, group, until)?, CatalogLedger::at, of_catalog),
-        GroupKind::Events => told(kind, group, &replay::<SeatLedger>(&dir, group, until)?, SeatLedger::at, of_seats),
-        GroupKind::Users => told(kind, group, &replay::<AccountLedger>(&dir, group, until)?, AccountLedger::at, of_accounts),
+        GroupKind::Catalog => summarize(kind, group, &replay::<CatalogLedger>(&dir, group, until)?, CatalogLedger::at, of_catalog),
+        GroupKind::Events => summarize(kind, group, &replay::<SeatLedger>(&dir, group, until)?, SeatLedger::at, of_seats),
+        GroupKind::Users => summarize(kind, group, &replay::<AccountLedger>(&dir, group, until)?, AccountLedger::at, of_accounts),
     };
     if let Until::Index(index) = until {
         let reached = result["index"].as_u64().unwrap_or(0);
@@ -87,7 +87,7 @@ pub fn run(args: &ReplayArgs) -> anyhow::Result<ExitCode> {
     Ok(if same { ExitCode::SUCCESS } else { ExitCode::from(exit::VIOLATION) })
 }
 
-fn told<M: Machine>(
+fn summarize<M: Machine>(
     kind: GroupKind,
     group: GroupId,
     stood: &LedgerAt<M>,

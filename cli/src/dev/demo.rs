@@ -19,7 +19,7 @@ use shows::{Plan, Programme, Show, Venue};
 use boxoffice_node::new_id;
 
 /// Venues or events that are created at the same time.
-const AT_ONCE: usize = 4;
+const CONCURRENCY: usize = 4;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DemoEvent {
@@ -54,7 +54,7 @@ pub async fn seed(data: &Path, urls: &[String], coordinator: &str, crowd: &Crowd
         }
         anyhow::Ok(event)
     });
-    let events: Vec<DemoEvent> = events.buffered(AT_ONCE).try_collect().await?;
+    let events: Vec<DemoEvent> = events.buffered(CONCURRENCY).try_collect().await?;
     let text: String = events.iter().map(|event| format!("{}\t{}\t{}\n", event.id, event.seats, event.name)).collect();
     std::fs::write(&list, text).with_context(|| format!("cannot write {}", list.display()))?;
     Ok(events)
@@ -98,7 +98,7 @@ impl<'a> Catalog<'a> {
         let performers = stream::iter(names)
             .map(|name| async move { anyhow::Ok((name, client.create_performer(name, "", &key("performer", name)).await?)) });
         let (venues, performers) =
-            futures::try_join!(venues.buffer_unordered(AT_ONCE).try_collect(), performers.buffer_unordered(AT_ONCE).try_collect())?;
+            futures::try_join!(venues.buffer_unordered(CONCURRENCY).try_collect(), performers.buffer_unordered(CONCURRENCY).try_collect())?;
         Ok(Self { client, venues, performers })
     }
 

@@ -21,7 +21,7 @@ use crate::terminal::input;
 use crate::terminal::output::{Output, format_time};
 
 /// The interval between progress messages.
-const TELL: Duration = Duration::from_secs(2);
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Contradictions that are printed in a table. JSON has all.
 const PRINTED_MAX: usize = 20;
@@ -52,10 +52,10 @@ pub async fn run(args: VerifyArgs) -> anyhow::Result<ExitCode> {
         keys.read_saved(&event, input::text(file)?.as_bytes()).map_err(|error| anyhow!("{file} is not evidence, because it {error}"))
     };
     let saved = args.saved.iter().map(read_saved).collect::<anyhow::Result<Vec<_>>>()?;
-    let told = Cell::new(Instant::now());
+    let printed_at = Cell::new(Instant::now());
     let progress = |people: u64, of: u64| {
-        if told.get().elapsed() >= TELL {
-            told.set(Instant::now());
+        if printed_at.get().elapsed() >= PROGRESS_INTERVAL {
+            printed_at.set(Instant::now());
             eprintln!("{people} of {of} people in the join list downloaded");
         }
     };

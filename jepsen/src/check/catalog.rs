@@ -105,11 +105,11 @@ pub fn matches_history(ops: &[Op], seen: &Value) -> bool {
 /// The difference between the catalog and what nodes find, if there is one.
 fn disagreement(seen: &Value) -> Option<String> {
     let (name, status) = (&seen["catalog"]["name"], seen["catalog"]["status"].as_str().unwrap_or_default());
-    let told = seen["told"].as_array().map(Vec::as_slice).unwrap_or_default();
-    if told.is_empty() || !name.is_string() {
+    let views = seen["views"].as_array().map(Vec::as_slice).unwrap_or_default();
+    if views.is_empty() || !name.is_string() {
         return Some("no node was asked".into());
     }
-    for line in told {
+    for line in views {
         let (node, word, found) = (&line["node"], &line["word"], &line["found"]);
         if !found.is_object() {
             return Some(format!("node {node} does not respond to a search"));
@@ -159,8 +159,8 @@ mod tests {
         }
 
         fn ends(self, name: &str, status: &str, found: Value) -> Vec<String> {
-            let told = json!([{"node": 1, "word": name, "found": found}]);
-            let got = json!({"event": "e", "catalog": {"name": name, "status": status}, "told": told});
+            let views = json!([{"node": 1, "word": name, "found": found}]);
+            let got = json!({"event": "e", "catalog": {"name": name, "status": status}, "views": views});
             let ops = self.op("final", json!({"event": "e"}), Kind::Ok, got).0;
             check(&ops).anomalies.into_iter().map(|anomaly| anomaly.name).collect()
         }

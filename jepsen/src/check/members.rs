@@ -15,12 +15,12 @@ const VOTERS_MAX: usize = 5;
 /// Checks the final registry.
 pub fn check(ops: &[Op]) -> Verdict {
     let mut verdict = Verdict::default();
-    let told: Vec<&Op> = ops.iter().filter(|op| op.f == "members" && op.end == Kind::Ok).collect();
-    if told.is_empty() {
+    let views: Vec<&Op> = ops.iter().filter(|op| op.f == "members" && op.end == Kind::Ok).collect();
+    if views.is_empty() {
         verdict.unknown.push("the members were not read at the end".into());
     }
-    for op in told {
-        let active = || list(&op.got["told"][0]["members"]).iter().filter(|member| member["state"] == "active");
+    for op in views {
+        let active = || list(&op.got["views"][0]["members"]).iter().filter(|member| member["state"] == "active");
         verdict.count("nodes in the registry", active().count());
         verdict.count("shards in the registry", active().filter_map(|member| member["shard"].as_str()).collect::<BTreeSet<_>>().len());
         let wrong = violations(&op.got).into_iter().map(|detail| Anomaly::new("wrong_members", detail, vec![op.index]));
@@ -33,9 +33,9 @@ pub fn check(ops: &[Op]) -> Verdict {
 pub fn violations(seen: &Value) -> Vec<String> {
     let with_shard = |line: &Value| line["node"].as_u64().zip(line["shard"].as_str().and_then(Shard::parse));
     let expected: BTreeMap<u64, Shard> = list(&seen["expected"]).iter().filter_map(with_shard).collect();
-    let (told, mut found, mut votes) = (list(&seen["told"]), Vec::new(), 0);
-    if told.len() < expected.len() {
-        found.push(format!("only {} of {} nodes list the members", told.len(), expected.len()));
+    let (views, mut found, mut votes) = (list(&seen["views"]), Vec::new(), 0);
+    if views.len() < expected.len() {
+        found.push(format!("only {} of {} nodes list the members", views.len(), expected.len()));
     }
     for group in shard::groups() {
         match expected.values().filter(|shard| shard.holds(group)).count() {
@@ -44,7 +44,7 @@ pub fn violations(seen: &Value) -> Vec<String> {
             holders => votes += (holders - 1 + holders % 2).min(VOTERS_MAX),
         }
     }
-    for view in told {
+    for view in views {
         let wrong = violation(list(&view["members"]), &expected, votes as u64);
         found.extend(wrong.map(|what| format!("node {} reports {what}", view["by"])));
     }
@@ -92,8 +92,8 @@ mod tests {
             json!({"node": node, "shard": shard, "state": "active", "voter_groups": 3 - learns, "learner_groups": learns, "gone": false})
         };
         let removed = json!({"node": 1, "shard": "1/1", "state": "removed", "voter_groups": 0, "learner_groups": 0, "gone": true});
-        let told = json!({"by": 2, "members": std::iter::once(removed).chain((2..=7).map(member)).collect::<Vec<_>>()});
-        json!({"expected": (2..=7).map(member).collect::<Vec<_>>(), "told": vec![told; 6]})
+        let views = json!({"by": 2, "members": std::iter::once(removed).chain((2..=7).map(member)).collect::<Vec<_>>()});
+        json!({"expected": (2..=7).map(member).collect::<Vec<_>>(), "views": vec![views; 6]})
     }
 
     #[test]
@@ -114,7 +114,7 @@ mod tests {
             (2, json!({"node": 9})),
         ] {
             let mut seen = grown();
-            seen["told"][3]["members"][node - 1].as_object_mut().unwrap().extend(change.as_object().unwrap().clone());
+            seen["views"][3]["members"][node - 1].as_object_mut().unwrap().extend(change.as_object().unwrap().clone());
             assert_eq!(violations(&seen).len(), 1, "node {node} with {change}");
         }
         assert_ne!(check(&[]).unknown, Vec::<String>::new());

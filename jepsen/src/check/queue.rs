@@ -23,7 +23,7 @@ pub struct QueueObservations {
     /// All requests to enter.
     pub enters: Vec<Enter>,
     /// The public states that were seen.
-    pub looks: Vec<Poll>,
+    pub polls: Vec<Poll>,
     /// The public record at the end.
     pub record: Record,
 }
@@ -123,7 +123,7 @@ pub fn check(ops: &[Op]) -> Verdict {
         is_any_open |= !seen.record.is_restored && !seen.record.closes_late;
         verdict.count("people who joined queues", seen.people());
         verdict.count("draws that were recomputed", usize::from(seen.record.published.draw.is_some()));
-        verdict.count("states of queues compared with the join list", seen.looks.len());
+        verdict.count("states of queues compared with the join list", seen.polls.len());
         let wrong = seen.violations().into_iter().map(|(name, detail, ops)| Anomaly::new(name, format!("queue {event}: {detail}"), ops));
         verdict.anomalies.extend(wrong);
     }
@@ -269,10 +269,10 @@ impl QueueObservations {
     /// Every list that anyone saw is the start of the final one.
     fn check_list_prefixes(&self, list: &[u128]) -> Vec<Violation> {
         let (mut found, mut roots) = (Vec::new(), BTreeMap::<u64, Option<Hash>>::new());
-        for look in &self.looks {
-            let expected = roots.entry(look.count).or_insert_with(|| list.get(..look.count as usize).map(root));
-            if *expected != Some(look.root) {
-                found.push(("list_changed", format!("the first {} people are others than before", look.count), vec![look.op]));
+        for poll in &self.polls {
+            let expected = roots.entry(poll.count).or_insert_with(|| list.get(..poll.count as usize).map(root));
+            if *expected != Some(poll.root) {
+                found.push(("list_changed", format!("the first {} people are others than before", poll.count), vec![poll.op]));
             }
         }
         found
@@ -305,7 +305,7 @@ impl QueueObservations {
         let Record { threshold: last, entries, .. } = &self.record;
         let mut found = Vec::new();
         let mut wrong = |from: u64, to: u64, ops: Vec<u64>| found.push(("threshold_fell", format!("from {from:016x} to {to:016x}"), ops));
-        self.looks.iter().filter(|look| look.threshold > *last).for_each(|look| wrong(look.threshold, *last, vec![look.op]));
+        self.polls.iter().filter(|poll| poll.threshold > *last).for_each(|poll| wrong(poll.threshold, *last, vec![poll.op]));
         let then = entries.iter().map(|entry| entry.threshold).chain([*last]);
         let falls = entries.iter().zip(then.skip(1)).filter(|(entry, next)| entry.threshold > *next);
         falls.for_each(|(entry, next)| wrong(entry.threshold, next, Vec::new()));
@@ -317,9 +317,9 @@ impl QueueObservations {
         for entry in entries {
             let Some((from, op)) = asked.get(&entry.person) else { continue };
             // Any state that was seen before the person asked was older than their entry.
-            let before = self.looks.iter().filter(|look| look.to < *from).max_by_key(|look| look.threshold);
-            if let Some(look) = before.filter(|look| look.threshold > entry.threshold) {
-                wrong(look.threshold, entry.threshold, vec![look.op, *op]);
+            let before = self.polls.iter().filter(|poll| poll.to < *from).max_by_key(|poll| poll.threshold);
+            if let Some(poll) = before.filter(|poll| poll.threshold > entry.threshold) {
+                wrong(poll.threshold, entry.threshold, vec![poll.op, *op]);
             }
         }
         found
@@ -338,7 +338,7 @@ impl QueueObservations {
             "enter" => self.enters.push(Enter { person: person(asked)?, from: op.from, is_in: is_ok, op: op.index }),
             "queue" if is_ok => {
                 let (count, root, threshold) = (got["count"].as_u64()?, hash_of(&got["root"])?, number_of(&got["threshold"])?);
-                self.looks.push(Poll { count, root, threshold, to: op.to, op: op.index });
+                self.polls.push(Poll { count, root, threshold, to: op.to, op: op.index });
             }
             "record" if is_ok => {
                 self.promised = hash_of(&asked["commitment"])?;

@@ -4,7 +4,7 @@
 use serde_json::{Value, json};
 
 use super::{Anomaly, Verdict};
-use crate::history::{Kind, LOOKS, Op, Record, operations};
+use crate::history::{Kind, Op, READ_OPERATIONS, Record, operations};
 
 /// The name of a read while a shard is down.
 pub const OUTAGE_READ: &str = "outage";
@@ -73,14 +73,14 @@ impl ReadStats {
 
 /// Searches and reads of events that started in this period. Linearizable reads are excluded, because they wait for a leader.
 pub fn within(records: &[Record], from: u64, to: u64) -> ReadStats {
-    let mut looks = ReadStats::default();
-    let is_one = |f: &str| LOOKS.contains(&f) && ["search", "show"].contains(&f);
+    let mut reads = ReadStats::default();
+    let is_one = |f: &str| READ_OPERATIONS.contains(&f) && ["search", "show"].contains(&f);
     for op in operations(records).iter().filter(|op| is_one(&op.f) && (from..to).contains(&op.from) && op.end != Kind::Info) {
         let took = op.to - op.from;
-        looks.all += 1;
-        looks.failed += u64::from(op.end == Kind::Fail);
-        looks.slow += u64::from(took > SLOW_NS);
-        looks.longest_ns = looks.longest_ns.max(took);
+        reads.all += 1;
+        reads.failed += u64::from(op.end == Kind::Fail);
+        reads.slow += u64::from(took > SLOW_NS);
+        reads.longest_ns = reads.longest_ns.max(took);
     }
-    looks
+    reads
 }

@@ -1,12 +1,12 @@
 //! The order of the log against real time: an operation that completed before another one was requested must precede it in the log.
 
 use super::{Anomaly, Verdict};
-use crate::history::{Kind, LOOKS, Op, Position};
+use crate::history::{Kind, Op, Position, READ_OPERATIONS};
 
 /// Checks all operations with a position, group by group.
 pub fn check(ops: &[Op]) -> Verdict {
     let mut verdict = Verdict::default();
-    let is_dated = |op: &Op| op.f == "read" || !LOOKS.contains(&op.f.as_str());
+    let is_dated = |op: &Op| op.f == "read" || !READ_OPERATIONS.contains(&op.f.as_str());
     let placed = |op: &&Op| op.end == Kind::Ok && is_dated(op) && op.position.is_some() && op.got["replayed"].as_bool() != Some(true);
     let mut asked: Vec<&Op> = ops.iter().filter(placed).collect();
     asked.sort_by_key(|op| op.from);

@@ -14,7 +14,7 @@ use crate::shard::Shard;
 /// The variable that arms a crash point. Only test programs contain its name.
 const CRASH_WORDS: &str = "BOXOFFICE_CRASH";
 /// Exit codes after which a command can be repeated with the same key: not executed, and outcome unknown.
-const AGAIN: [i32; 2] = [6, 7];
+const RETRYABLE_EXIT_CODES: [i32; 2] = [6, 7];
 /// The exit code when the state of the cluster does not allow a command.
 const REFUSED: i32 = 4;
 /// How often such a command is repeated.
@@ -72,7 +72,7 @@ impl Cluster {
     pub async fn remove(&self, node: u64) -> anyhow::Result<()> {
         let remove = ["cluster", "remove", &node.to_string(), "--yes", "--wait", "120", "-o", "json"];
         // It is refused while a group needs the node for its quorum, because another one is down.
-        self.retry_command_on(&remove, &[AGAIN.as_slice(), &[REFUSED]].concat()).await?;
+        self.retry_command_on(&remove, &[RETRYABLE_EXIT_CODES.as_slice(), &[REFUSED]].concat()).await?;
         lock(&self.members).retain(|member| *member != node);
         self.kill(node);
         Ok(())
@@ -104,7 +104,7 @@ impl Cluster {
 
     /// Repeats a command as an admin until it succeeds. Returns its output.
     async fn retry_command(&self, words: &[&str]) -> anyhow::Result<String> {
-        self.retry_command_on(words, &AGAIN).await
+        self.retry_command_on(words, &RETRYABLE_EXIT_CODES).await
     }
 
     /// Repeats a command while it ends with one of these exit codes.
@@ -151,8 +151,8 @@ impl Cluster {
         let config = self.config(1).display().to_string();
         let shown: Value = serde_json::from_str(&self.retry_command(&["config", "show", "--config", &config, "-o", "json"]).await?)?;
         let timer = |name: &str| {
-            let told = shown["values"]["raft"][name].as_u64();
-            format!("{name} = {}", told.or(shown["defaults"]["raft"][name].as_u64()).unwrap_or(0))
+            let configured = shown["values"]["raft"][name].as_u64();
+            format!("{name} = {}", configured.or(shown["defaults"]["raft"][name].as_u64()).unwrap_or(0))
         };
         Ok(["heartbeat_ms", "election_min_ms", "election_max_ms"].map(timer).join(", "))
     }

@@ -13,9 +13,9 @@ use crate::history::Kind;
 use crate::recorder::{Details, Recorder};
 
 /// How long a client retries a write. After that, its outcome is resolved at the end of the run.
-const INSIST: Duration = Duration::from_secs(10);
+const RETRY_TIMEOUT: Duration = Duration::from_secs(10);
 /// The timeout of a node for a read that can go to other nodes.
-const LOOK: Duration = Duration::from_millis(700);
+const READ_TIMEOUT: Duration = Duration::from_millis(700);
 /// How long an unknown outcome is retried at the end of the run.
 const RESOLVE: Duration = Duration::from_secs(60);
 
@@ -99,7 +99,7 @@ impl Buyer {
         let shared = self.shared.clone();
         shared.recorder.note(self.process, Kind::Invoke, write.f, write.asked.clone(), Details::default());
         let (since, mut unknown, mut last) = (Instant::now(), false, String::new());
-        while since.elapsed() < INSIST {
+        while since.elapsed() < RETRY_TIMEOUT {
             let node = *self.draw.pick(&shared.cluster.nodes());
             match self.send(&write, node).await {
                 CallResult::Definite(reply) => {
@@ -194,13 +194,13 @@ impl Buyer {
         self.read_at(read, value, &[node], None).await
     }
 
-    /// Like [`read`](Self::read), but tries other nodes when one does not respond within `LOOK`.
+    /// Like [`read`](Self::read), but tries other nodes when one does not respond within `READ_TIMEOUT`.
     pub async fn read_from_any(&mut self, read: Read<'_>, value: impl Fn(&Reply) -> Option<Value>) -> Option<Reply> {
         let mut nodes = self.shared.cluster.nodes();
         self.draw.shuffle(&mut nodes);
         // Each node is tried twice, because it may restart while the others are tried.
         let nodes = [nodes.clone(), nodes].concat();
-        self.read_at(read, value, &nodes, Some(LOOK)).await
+        self.read_at(read, value, &nodes, Some(READ_TIMEOUT)).await
     }
 
     async fn read_at(

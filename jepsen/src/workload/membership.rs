@@ -52,11 +52,11 @@ pub async fn record_registry(shared: &Shared) {
 
 /// The expected members with their shards, and every member's view of the registry.
 async fn registry(shared: &Shared) -> Value {
-    let (mut expected, mut told) = (Vec::new(), Vec::new());
+    let (mut expected, mut views) = (Vec::new(), Vec::new());
     for node in shared.cluster.nodes() {
         let list = shared.cluster.get_as_operator(node, "/cluster/member").await.unwrap_or_default();
         expected.push(json!({"node": node, "shard": shared.cluster.shard(node).to_string()}));
-        told.push(json!({"by": node, "members": list["data"]}));
+        views.push(json!({"by": node, "members": list["data"]}));
     }
-    json!({"expected": expected, "told": told})
+    json!({"expected": expected, "views": views})
 }

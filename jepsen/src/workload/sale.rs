@@ -40,7 +40,7 @@ const CARD_DRAWS: u64 = 24;
 /// The timeout until payments settle after the faults are over.
 const SETTLE: Duration = Duration::from_secs(120);
 /// How often a buyer looks for the address of the bank's page, and the pause in between.
-const BANK_LOOKS: (u32, Duration) = (10, Duration::from_millis(200));
+const BANK_POLLS: (u32, Duration) = (10, Duration::from_millis(200));
 
 impl Work for Shop {
     fn event(&self) -> &str {
@@ -288,13 +288,13 @@ pub async fn read(shared: &Shared, path: &str, token: Option<&str>) -> anyhow::R
 
 /// Accepts or declines a hold's payment on the bank's page. A buyer who does not get there abandons the payment.
 async fn visit_bank(buyer: &mut Buyer, hold: &str, token: &str) {
-    let (looks, pause) = BANK_LOOKS;
-    for _ in 0..looks {
+    let (polls, pause) = BANK_POLLS;
+    for _ in 0..polls {
         let base = buyer.shared.cluster.url(*buyer.draw.pick(&buyer.shared.cluster.nodes()));
         let request = Request { base: &base, path: hold, token: Some(token), ..Request::default() };
         if let CallResult::Definite(reply) = buyer.shared.http.send(&request).await
             && let Some(url) = reply.body["next_action"]["url"].as_str()
-            && let Ok(browser) = client::builder().redirect(reqwest::redirect::Policy::none()).timeout(pause * looks).build()
+            && let Ok(browser) = client::builder().redirect(reqwest::redirect::Policy::none()).timeout(pause * polls).build()
         {
             let decision = if buyer.draw.chance(50) { "decision=accept" } else { "decision=decline" };
             let _ = browser.post(url).body(decision).send().await;

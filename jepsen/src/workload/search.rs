@@ -130,15 +130,15 @@ impl Catalog {
     async fn find(&self, buyer: &mut Buyer) {
         let Some((event, word)) = self.random_event(&mut buyer.draw) else { return };
         let (path, asked) = (format!("/event/search/{word}"), json!({"event": event, "word": word}));
-        let look = Read { f: "search", asked, path: &path, token: None, absent: None };
-        let _ = buyer.read_from_any(look, |reply| found(&reply.body, &event)).await;
+        let lookup = Read { f: "search", asked, path: &path, token: None, absent: None };
+        let _ = buyer.read_from_any(lookup, |reply| found(&reply.body, &event)).await;
     }
 
     async fn show(&self, buyer: &mut Buyer) {
         let Some((event, _)) = self.random_event(&mut buyer.draw) else { return };
         let (path, asked) = (format!("/event/{event}"), json!({"event": event}));
-        let look = Read { f: "show", asked, path: &path, token: None, absent: Some(json!({"name": null})) };
-        let _ = buyer.read_from_any(look, |reply| Some(json!({"name": reply.body["name"], "status": reply.body["status"]}))).await;
+        let lookup = Read { f: "show", asked, path: &path, token: None, absent: Some(json!({"name": null})) };
+        let _ = buyer.read_from_any(lookup, |reply| Some(json!({"name": reply.body["name"], "status": reply.body["status"]}))).await;
     }
 
     #[allow(clippy::too_many_arguments)] // The calls are easier to read on one line each.
@@ -158,7 +158,7 @@ impl Catalog {
         loop {
             let catalog = read(shared, &path, Some(&self.coordinator)).await?.body;
             let catalog = json!({"name": catalog["name"], "status": catalog["status"]});
-            let mut told = Vec::new();
+            let mut views = Vec::new();
             for node in shared.cluster.nodes() {
                 for word in words {
                     let (base, path) = (shared.cluster.url(node), format!("/event/search/{word}"));
@@ -167,10 +167,10 @@ impl Catalog {
                         CallResult::Definite(reply) if reply.status == 200 => found(&reply.body, event),
                         _ => None,
                     };
-                    told.push(json!({"node": node, "word": word, "found": found}));
+                    views.push(json!({"node": node, "word": word, "found": found}));
                 }
             }
-            let seen = json!({"event": event, "catalog": catalog, "told": told});
+            let seen = json!({"event": event, "catalog": catalog, "views": views});
             if catalog::matches_history(ops, &seen) || since.elapsed() > SETTLE {
                 return Ok(seen);
             }

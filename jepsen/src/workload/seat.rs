@@ -53,10 +53,10 @@ impl Work for Hall {
             for event in 0..self.events.len() {
                 // A node may be lost permanently, so several attempts are needed.
                 let mut tries = 0;
-                while tries < LAST_LOOKS && self.read_seats(&mut buyer, event).await.is_none_or(|reply| reply.status != 200) {
+                while tries < FINAL_READ_ATTEMPTS && self.read_seats(&mut buyer, event).await.is_none_or(|reply| reply.status != 200) {
                     tries += 1;
                 }
-                if tries == LAST_LOOKS {
+                if tries == FINAL_READ_ATTEMPTS {
                     verdict.unknown.push("the seats could not be read at the end".into());
                 }
             }
@@ -66,7 +66,7 @@ impl Work for Hall {
 }
 
 /// Attempts of the final read.
-const LAST_LOOKS: u32 = 12;
+const FINAL_READ_ATTEMPTS: u32 = 12;
 
 /// The behaviour of a client.
 #[derive(Clone)]

@@ -147,8 +147,8 @@ impl Tickets {
         let path = format!("/user/ticket/{ticket}");
         let asked = json!({"ticket": ticket, "by": me});
         let absent = Some(json!({"mine": false}));
-        let look = Read { f: "read", asked, path: &path, token: Some(&self.people[me as usize].token), absent };
-        let Some(reply) = buyer.read(look, seen).await else { return };
+        let lookup = Read { f: "read", asked, path: &path, token: Some(&self.people[me as usize].token), absent };
+        let Some(reply) = buyer.read(lookup, seen).await else { return };
         let (Some(epoch), Some(code)) = (reply.body["epoch"].as_u64(), reply.body["code"].as_str()) else { return };
         let mut about = self.about.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(known) = about.iter_mut().find(|known| known.id == ticket && known.codes.iter().all(|(seen, _)| *seen != epoch)) {

@@ -19,7 +19,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::check;
-use super::{Account, AccountLedger, EmailChange, EmailStep, FormerAddress, News, Notice, Pointer, not_found};
+use super::{Account, AccountLedger, EmailChange, EmailStep, FormerAddress, Notice, NoticeKind, Pointer, not_found};
 use crate::audit::AuditAction;
 use crate::command::EmailCommand;
 use crate::ids::SecretHash;
@@ -116,7 +116,7 @@ impl AccountLedger {
             account.email_change = Some(EmailChange { token, asked_at, email: email.into(), step: EmailStep::Asked });
             Ok(AccountOutcome::Done)
         })?;
-        self.queue_access_notice(user, News::EmailChangeAsked { email: email.into() });
+        self.queue_access_notice(user, NoticeKind::EmailChangeAsked { email: email.into() });
         Ok(done)
     }
 
@@ -173,7 +173,7 @@ impl AccountLedger {
             self.put_pointer(Arc::clone(&before.email), Pointer { user, change });
         }
         if !is_back {
-            let news = News::EmailChanged { email: (*new).into(), link };
+            let news = NoticeKind::EmailChanged { email: (*new).into(), link };
             self.queue(Notice { user, event: None, news, to: Some((*before.email).into()) });
         }
         self.add_audit_entry(Some(user), AuditAction::EmailChanged, text(user), "");

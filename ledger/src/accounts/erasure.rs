@@ -19,7 +19,7 @@ use alloc::vec::Vec;
 
 use minicbor::{CborLen, Decode, Encode};
 
-use super::{Account, AccountLedger, ERASED, News, Notice, check, not_found};
+use super::{Account, AccountLedger, ERASED, Notice, NoticeKind, check, not_found};
 use crate::audit::AuditAction;
 use crate::command::{AccountCommand, ErasureCommand, Role};
 use crate::cow::CowKey;
@@ -173,8 +173,8 @@ impl AccountLedger {
     /// expired are notified. The event's group then gives their tickets new codes.
     fn forget_offers_to(&mut self, email: &str, changes: &mut Vec<Change>) {
         self.notices.remove_where(|notice| match &notice.news {
-            News::OfferMade { receiver } => receiver == email,
-            News::Offered(_) | News::OfferWithdrawn(_) | News::OfferExpired(_) => notice.to.as_deref() == Some(email),
+            NoticeKind::OfferMade { receiver } => receiver == email,
+            NoticeKind::Offered(_) | NoticeKind::OfferWithdrawn(_) | NoticeKind::OfferExpired(_) => notice.to.as_deref() == Some(email),
             _ => false,
         });
         let hash = email.hash64();
@@ -186,7 +186,7 @@ impl AccountLedger {
                 continue;
             }
             if until > self.now.at {
-                self.queue(Notice { user, event: Some(ticket.event), news: News::OfferDeclined(id), to: None });
+                self.queue(Notice { user, event: Some(ticket.event), news: NoticeKind::OfferDeclined(id), to: None });
             }
             self.offers.remove(&key);
             if let Some(packed) = purchase.pack() {

@@ -47,7 +47,7 @@ use holdings::Holdings;
 pub use keys::KEYS_MAX;
 use minicbor::{CborLen, Decode, Encode};
 pub use notice_queues::{Notices, QueuedNotice};
-pub use notices::{AccessEnded, News, Notice};
+pub use notices::{AccessEnded, Notice, NoticeKind};
 pub use passwords::{RESET_TTL, RESETS_MAX};
 pub use sessions::{ROTATION_REPEAT, SESSION_TTL, SESSIONS_MAX};
 pub use wrong_passwords::{FREE_GUESSES, GuessLog};
@@ -317,12 +317,12 @@ impl AccountLedger {
             })),
             AccountCommand::EventChanged { request, event, known_start, starts_at } => {
                 self.run_once(request.changes(event.slot()), Ok(()), |ledger| {
-                    ledger.queue_event_notices(*event, News::Changed { known_start: *known_start, starts_at: *starts_at });
+                    ledger.queue_event_notices(*event, NoticeKind::Changed { known_start: *known_start, starts_at: *starts_at });
                     Ok(AccountOutcome::Done)
                 })
             }
             AccountCommand::WebhookDisabled { request, user, webhook } => self.run_once(request.changes(user.slot()), Ok(()), |ledger| {
-                ledger.queue_access_notice(*user, News::WebhookDisabled(*webhook));
+                ledger.queue_access_notice(*user, NoticeKind::WebhookDisabled(*webhook));
                 Ok(AccountOutcome::Done)
             }),
             AccountCommand::Mailed { mail, numbers } => {

@@ -31,7 +31,7 @@ pub struct Notice {
     #[n(1)]
     pub event: Option<EventId>,
     #[n(2)]
-    pub news: News,
+    pub news: NoticeKind,
     /// The recipient's address; `None` = the address that the account has when the e-mail is written. A thief may change that address, so
     /// e-mails about access to the account go to the one that it had before.
     #[n(3)]
@@ -41,7 +41,7 @@ pub struct Notice {
 /// The reason for an e-mail.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 #[cbor(flat)]
-pub enum News {
+pub enum NoticeKind {
     /// The user bought this order.
     #[n(0)]
     Ordered(#[n(0)] OrderId),
@@ -165,7 +165,7 @@ pub struct AccessEnded {
     pub offers: u32,
 }
 
-impl News {
+impl NoticeKind {
     /// The queue for this notice. Refunds come in large numbers when an event is cancelled.
     pub(super) fn mail(&self) -> Mail {
         match self {
@@ -191,11 +191,11 @@ impl AccountLedger {
             Delivery::Order(order) => (order.user, order.event, of_order(known.order.as_ref(), order)),
             Delivery::Ticket(ticket) => (ticket.user, ticket.event, of_ticket(known.ticket(ticket.id), ticket, known.order.is_some())),
             Delivery::SeatsHeld { user, event, hold, is_revoked } => {
-                let news = if *is_revoked { News::SeatsRevoked(*hold) } else { News::SeatsHeld(*hold) };
+                let news = if *is_revoked { NoticeKind::SeatsRevoked(*hold) } else { NoticeKind::SeatsHeld(*hold) };
                 return self.queue_once(*user, *event, news);
             }
-            Delivery::Incident { user, event, incident } => return self.queue_once(*user, *event, News::Incident(*incident)),
-            Delivery::WaitlistEnded { user, event } => return self.queue_once(*user, *event, News::WaitlistEnded),
+            Delivery::Incident { user, event, incident } => return self.queue_once(*user, *event, NoticeKind::Incident(*incident)),
+            Delivery::WaitlistEnded { user, event } => return self.queue_once(*user, *event, NoticeKind::WaitlistEnded),
         };
         if let Some(news) = news {
             self.queue(Notice { user, event: Some(event), news, to: None });
@@ -206,7 +206,7 @@ impl AccountLedger {
     }
 
     /// Queues a notice that belongs to no stored record. A repeated delivery queues nothing.
-    fn queue_once(&mut self, user: UserId, event: EventId, news: News) {
+    fn queue_once(&mut self, user: UserId, event: EventId, news: NoticeKind) {
         let request = Request { id: RequestId(hash_record(NOTICE, &news)), fingerprint: 0 };
         self.run_once(request.changes(user.slot()), Ok(()), |ledger| {
             ledger.queue(Notice { user, event: Some(event), news, to: None });
@@ -222,14 +222,14 @@ impl AccountLedger {
         let (user, event) = (new.user, Some(new.event));
         match (&new.offer, before) {
             (Some(made), before) if before.as_ref() != Some(made) => {
-                self.queue_access_notice(user, News::OfferMade { receiver: made.to.clone() });
+                self.queue_access_notice(user, NoticeKind::OfferMade { receiver: made.to.clone() });
                 if !made.is_silent {
-                    self.queue(Notice { user, event, news: News::Offered(new.id), to: Some(made.to.clone()) });
+                    self.queue(Notice { user, event, news: NoticeKind::Offered(new.id), to: Some(made.to.clone()) });
                 }
             }
             // An expired offer is not withdrawn, and neither is one that was accepted.
             (None, Some(offer)) if !new.moved && offer.until > self.now.at && !offer.is_silent => {
-                self.queue(Notice { user, event, news: News::OfferWithdrawn(new.id), to: Some(offer.to) });
+                self.queue(Notice { user, event, news: NoticeKind::OfferWithdrawn(new.id), to: Some(offer.to) });
             }
             _ => {}
         }
@@ -257,9 +257,9 @@ impl AccountLedger {
             let Some(ticket) = self.ticket(user, id).filter(|ticket| ticket.epoch <= OFFER_EPOCH_MAX) else { continue };
             let event = Some(ticket.event);
             let receiver = ticket.offer.as_ref().filter(|offer| !offer.is_silent).map(|offer| offer.to.clone());
-            self.queue(Notice { user, event, news: News::OfferExpired(id), to: None });
+            self.queue(Notice { user, event, news: NoticeKind::OfferExpired(id), to: None });
             if receiver.is_some() {
-                self.queue(Notice { user, event, news: News::OfferExpired(id), to: receiver });
+                self.queue(Notice { user, event, news: NoticeKind::OfferExpired(id), to: receiver });
             }
         }
     }
@@ -272,7 +272,7 @@ impl AccountLedger {
 
     /// Queues a notice about access to an account, to the address that the account has now. A guest's address may have been mistyped, so
     /// guests get it at the one that they have when it is written.
-    pub(super) fn queue_access_notice(&mut self, user: UserId, news: News) {
+    pub(super) fn queue_access_notice(&mut self, user: UserId, news: NoticeKind) {
         let Some(account) = self.user(user) else { return };
         let to = (account.role != Role::Guest).then(|| account.email.to_string());
         self.queue(Notice { user, event: None, news, to });
@@ -294,7 +294,7 @@ impl AccountLedger {
     }
 
     /// Queues a notice about an event for everybody with a valid ticket.
-    pub(super) fn queue_event_notices(&mut self, event: EventId, news: News) {
+    pub(super) fn queue_event_notices(&mut self, event: EventId, news: NoticeKind) {
         self.holders_of(event).into_iter().for_each(|user| self.queue(Notice { user, event: Some(event), news: news.clone(), to: None }));
     }
 }
@@ -313,29 +313,29 @@ const fn last_offer_key(until: Timestamp) -> OfferKey {
     (until, UserId(u128::MAX), TicketId(u128::MAX), u64::MAX)
 }
 
-fn of_order(old: Option<&OrderRecord>, new: &OrderRecord) -> Option<News> {
+fn of_order(old: Option<&OrderRecord>, new: &OrderRecord) -> Option<NoticeKind> {
     let before = old.map_or(OrderState::AwaitingPayment, |old| old.state);
     let refunded_before = old.map_or(0, |old| old.refunded);
     let refunded = new.refunded.saturating_sub(refunded_before);
     match new.state {
-        OrderState::Cancelled if before != OrderState::Cancelled => Some(News::PaymentFailed(new.id)),
-        OrderState::ChargedBack if before != OrderState::ChargedBack => Some(News::ChargedBack(new.id)),
-        _ if new.refunded < refunded_before => Some(News::RefundFailed { order: new.id, amount: refunded_before - new.refunded }),
+        OrderState::Cancelled if before != OrderState::Cancelled => Some(NoticeKind::PaymentFailed(new.id)),
+        OrderState::ChargedBack if before != OrderState::ChargedBack => Some(NoticeKind::ChargedBack(new.id)),
+        _ if new.refunded < refunded_before => Some(NoticeKind::RefundFailed { order: new.id, amount: refunded_before - new.refunded }),
         OrderState::PartiallyRefunded | OrderState::Refunded if refunded > 0 || before != new.state => {
-            Some(News::Refunded { order: new.id, amount: refunded })
+            Some(NoticeKind::Refunded { order: new.id, amount: refunded })
         }
-        _ if old.is_none() => Some(News::Ordered(new.id)),
+        _ if old.is_none() => Some(NoticeKind::Ordered(new.id)),
         _ => None,
     }
 }
 
-fn of_ticket(old: Option<&TicketRecord>, new: &TicketRecord, is_buyer: bool) -> Option<News> {
+fn of_ticket(old: Option<&TicketRecord>, new: &TicketRecord, is_buyer: bool) -> Option<NoticeKind> {
     let had = old.is_some_and(|old| !old.moved && !old.void);
     match (new.moved, new.void) {
-        (true, _) if had => Some(News::Given(new.id)),
+        (true, _) if had => Some(NoticeKind::Given(new.id)),
         // The buyer is notified of the refund instead.
-        (false, true) if had && !is_buyer => Some(News::Lost(new.id)),
-        (false, false) if !had && (new.epoch > 1 || !is_buyer) => Some(News::Received(new.id)),
+        (false, true) if had && !is_buyer => Some(NoticeKind::Lost(new.id)),
+        (false, false) if !had && (new.epoch > 1 || !is_buyer) => Some(NoticeKind::Received(new.id)),
         _ => None,
     }
 }

@@ -4,7 +4,7 @@ use alloc::boxed::Box;
 use alloc::vec::Vec;
 
 use super::check;
-use super::{Account, AccountLedger, News, Reset, not_found};
+use super::{Account, AccountLedger, NoticeKind, Reset, not_found};
 use crate::audit::AuditAction;
 use crate::command::PasswordCommand;
 use crate::ids::SecretHash;
@@ -95,7 +95,7 @@ impl AccountLedger {
             Ok(account.end_access(keep, at))
         })?;
         let ended = self.access_of(&before, keep, has_new_password);
-        self.queue_access_notice(user, News::AccessEnded(Box::new(ended)));
+        self.queue_access_notice(user, NoticeKind::AccessEnded(Box::new(ended)));
         Ok(done)
     }
 }

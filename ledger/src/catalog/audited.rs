@@ -53,7 +53,7 @@ fn audit_details(command: &CatalogCommand, id: u128, version: u64) -> Option<(Au
         )
         | CatalogCommand::PlanChunk(_)
         | CatalogCommand::Provisioned { .. }
-        | CatalogCommand::Told { .. }
+        | CatalogCommand::MarkNotified { .. }
         | CatalogCommand::Summaries(_)
         | CatalogCommand::Views(_)
         | CatalogCommand::Webhook(_)

@@ -89,7 +89,7 @@ pub struct CatalogLedger {
     performer_order: CowSet<PerformerId>,
     event_order: CowSet<EventId>,
     unprovisioned: CowSet<EventId>,
-    untold: CowSet<EventId>,
+    unnotified: CowSet<EventId>,
 }
 
 /// Read access.
@@ -153,7 +153,7 @@ impl CatalogLedger {
 
     /// Events whose ticket holders must be notified of a change, ascending.
     pub fn unannounced_events(&self) -> impl Iterator<Item = &Event> {
-        self.untold.iter().filter_map(|id| self.event(id))
+        self.unnotified.iter().filter_map(|id| self.event(id))
     }
 
     /// A complete plan with its index.
@@ -239,7 +239,7 @@ impl CatalogLedger {
             CatalogCommand::RotateKey { request, overlap } => {
                 self.run_once(request.creates(Slot::new(0)), Ok(()), |ledger| ledger.rotate_key(*overlap))
             }
-            CatalogCommand::Told { event, news } => reply_of(self.mark_announced(*event, *news)),
+            CatalogCommand::MarkNotified { event, news } => reply_of(self.mark_announced(*event, *news)),
             CatalogCommand::Summaries(lines) => reply_of(check::summaries(lines).and_then(|()| self.set_summaries(lines, changes))),
             CatalogCommand::Views(lines) => reply_of(check::views(lines).map(|()| self.count_views(lines, changes))),
             CatalogCommand::Webhook(command) => self.execute_webhook(command),
@@ -258,7 +258,7 @@ impl CatalogLedger {
 
     fn check_records(&self) -> Result<Accumulator, String> {
         let mut digest = Accumulator::default();
-        let (mut unprovisioned, mut untold) = (CowSet::new(), CowSet::new());
+        let (mut unprovisioned, mut unnotified) = (CowSet::new(), CowSet::new());
         self.venues.sorted().into_iter().for_each(|(_, venue)| digest.add(hash_venue(venue)));
         self.performers.sorted().into_iter().for_each(|(_, performer)| digest.add(hash_performer(performer)));
         for (id, event) in self.events.sorted() {
@@ -271,7 +271,7 @@ impl CatalogLedger {
                 unprovisioned.insert(*id);
             }
             if event.known_start.is_some() {
-                untold.insert(*id);
+                unnotified.insert(*id);
             }
         }
         for (id, summary) in self.summaries.sorted() {
@@ -285,7 +285,7 @@ impl CatalogLedger {
             && self.venue_order.len() == self.venues.len()
             && self.performer_order.len() == self.performers.len()
             && self.unprovisioned.iter().eq(unprovisioned.iter())
-            && self.untold.iter().eq(untold.iter());
+            && self.unnotified.iter().eq(unnotified.iter());
         if lists { Ok(digest) } else { Err(String::from("an index of the catalog does not match the records")) }
     }
 

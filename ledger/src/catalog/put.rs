@@ -139,9 +139,9 @@ impl CatalogLedger {
             self.unprovisioned.remove(event.id);
         }
         if event.known_start.is_some() {
-            self.untold.insert(event.id);
+            self.unnotified.insert(event.id);
         } else {
-            self.untold.remove(event.id);
+            self.unnotified.remove(event.id);
         }
         self.events.insert(event.id, Arc::new(event));
     }
@@ -194,7 +194,7 @@ impl CatalogLedger {
         }
         self.digest.remove(hash_event(&old));
         self.events.remove(&event);
-        for index in [&mut self.event_order, &mut self.unprovisioned, &mut self.untold] {
+        for index in [&mut self.event_order, &mut self.unprovisioned, &mut self.unnotified] {
             index.remove(event);
         }
         if let Some(summary) = self.summaries.remove(&event) {

@@ -129,7 +129,7 @@ fn command(line: &Line<'_>, step: u64) -> CatalogCommand {
         "rotate-key" => CatalogCommand::RotateKey { request, overlap: crate::time::Millis::from_secs(line.number("overlap_s", 900)) },
         "delete" => CatalogCommand::DeleteEvent { request, event: EventId(id) },
         "export" => CatalogCommand::Exported { request, event: EventId(id), what: "door list".into() },
-        "told" => CatalogCommand::Told { event: EventId(id), news: line.number("news", 0) as u32 },
+        "told" => CatalogCommand::MarkNotified { event: EventId(id), news: line.number("news", 0) as u32 },
         "summary" => CatalogCommand::Summaries(vec![summary(id)]),
         "summaries" => CatalogCommand::Summaries((0..line.number("count", 0)).map(|id| summary(u128::from(id))).collect()),
         "views" => {

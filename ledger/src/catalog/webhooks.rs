@@ -51,10 +51,10 @@ impl CatalogLedger {
                 self.apply_report(report);
                 CatalogOutcome::Done
             })),
-            WebhookCommand::Told { webhook, disabled_at } => {
-                if let Some(hook) = self.webhooks.get(*webhook).filter(|hook| hook.untold == Some(*disabled_at)) {
-                    let told = Webhook { untold: None, ..(**hook).clone() };
-                    self.webhooks.put(told);
+            WebhookCommand::MarkNotified { webhook, disabled_at } => {
+                if let Some(hook) = self.webhooks.get(*webhook).filter(|hook| hook.unnotified == Some(*disabled_at)) {
+                    let notified = Webhook { unnotified: None, ..(**hook).clone() };
+                    self.webhooks.put(notified);
                 }
                 reply_of(Ok(CatalogOutcome::Done))
             }
@@ -73,17 +73,17 @@ impl CatalogLedger {
             }
             let made =
                 Webhook { secret_epoch: 1, old_secret_until: Timestamp(0), created_at: self.now.at, disabled_at: None, ..new.clone() };
-            self.webhooks.put(Webhook { version, set_at: self.now.at, untold: None, ..made });
+            self.webhooks.put(Webhook { version, set_at: self.now.at, unnotified: None, ..made });
             after.iter().for_each(|&place| self.webhooks.put_cursor(begin(new.id, place)));
             return Ok(CatalogOutcome::Stored { id: new.id.0, version });
         };
         let (url, types) = (new.url.clone(), new.types.clone());
-        let [disabled_at, untold] = [old.disabled_at, old.untold].map(|at| at.filter(|_| !new.active));
+        let [disabled_at, unnotified] = [old.disabled_at, old.unnotified].map(|at| at.filter(|_| !new.active));
         if new.active {
             self.clear_failures(new.id);
         }
         let (event, active, set_at) = (new.event, new.active, self.now.at);
-        self.webhooks.put(Webhook { url, types, event, active, disabled_at, untold, version, set_at, ..(*old).clone() });
+        self.webhooks.put(Webhook { url, types, event, active, disabled_at, unnotified, version, set_at, ..(*old).clone() });
         Ok(CatalogOutcome::Stored { id: new.id.0, version })
     }
 
@@ -125,7 +125,7 @@ impl CatalogLedger {
             cursor.next_try = next_try;
             if hook.active && self.now.at >= cursor.failing_since.plus(GIVE_UP_AFTER) {
                 let (version, disabled_at) = (hook.version.saturating_add(1), Some(self.now.at));
-                self.webhooks.put(Webhook { active: false, disabled_at, untold: disabled_at, version, ..(*hook).clone() });
+                self.webhooks.put(Webhook { active: false, disabled_at, unnotified: disabled_at, version, ..(*hook).clone() });
             }
         }
         self.webhooks.put_cursor(cursor);

@@ -75,7 +75,7 @@ pub enum CatalogCommand {
     },
     /// Every user group has queued the e-mails about an event's changes.
     #[n(5)]
-    Told {
+    MarkNotified {
         #[n(0)]
         event: EventId,
         /// The value of [`Event::news`] that these e-mails cover.

@@ -38,7 +38,7 @@ pub const INTERVAL_RANGE: (Millis, Millis) = (Millis::from_secs(1), Millis::from
 
 /// When places of an exhausted tier are released, the tier reopens no sooner than this after the last price change. So holding and
 /// releasing seats cannot make the price oscillate.
-pub const TIER_REST: Millis = Millis::from_mins(1);
+pub const TIER_REOPEN_DELAY: Millis = Millis::from_mins(1);
 
 /// The most price changes that are kept of a level. Only the combined result of older ones is kept.
 pub const CHANGES_MAX: usize = 2_000;

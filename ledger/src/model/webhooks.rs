@@ -81,7 +81,7 @@ pub struct Webhook {
     pub set_at: Timestamp,
     /// The value of `disabled_at`, until the e-mail about it is in the queue of the owner's group.
     #[n(13)]
-    pub untold: Option<Timestamp>,
+    pub unnotified: Option<Timestamp>,
 }
 
 /// The delivery of one message, with all its attempts.
@@ -188,7 +188,7 @@ pub enum WebhookCommand {
     Report(#[n(0)] WebhookReport),
     /// The owner's group has queued the e-mail about a disabled webhook.
     #[n(5)]
-    Told {
+    MarkNotified {
         #[n(0)]
         webhook: WebhookId,
         /// When it was disabled.
@@ -217,7 +217,7 @@ impl Webhooks {
 
     /// Disabled webhooks whose owners must still get an e-mail about it.
     pub fn unannounced(&self) -> impl Iterator<Item = &Arc<Webhook>> {
-        self.all().filter(|hook| hook.untold.is_some())
+        self.all().filter(|hook| hook.unnotified.is_some())
     }
 
     /// The position of a webhook in the changes of a group.

@@ -229,9 +229,9 @@ impl SeatLedger {
                     agenda: self.agenda.get_or_insert_with(Agenda::default),
                     changes,
                 };
-                let told = run(&mut tx, command);
+                let decided = run(&mut tx, command);
                 tx.offer_seats();
-                match told {
+                match decided {
                     Ok((outcome, replayed)) => Reply { outcome, replayed },
                     Err(rejection) => refused(rejection),
                 }

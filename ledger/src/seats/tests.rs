@@ -183,14 +183,14 @@ fn money() -> Vec<PaymentCommand> {
 /// Numbers of the commands of [`scenario`] that are refused.
 const REFUSED: [u64; 4] = [19, 28, 29, 30];
 
-fn lived() -> SeatLedger {
-    lived_through(usize::MAX)
+fn populated() -> SeatLedger {
+    ledger_after_steps(usize::MAX)
 }
 
 /// Number of commands of [`scenario`] that come before those about money.
 const BEFORE_MONEY: usize = 20;
 
-fn lived_through(count: usize) -> SeatLedger {
+fn ledger_after_steps(count: usize) -> SeatLedger {
     let mut ledger = SeatLedger::default();
     ledger.set_request_limit(1000);
     for (number, command) in (1_u64..).zip(scenario()).take(count) {
@@ -324,20 +324,20 @@ fn ticket_scenario() -> Vec<SeatCommand> {
 
 #[test]
 fn tickets_survive_encoding() {
-    let mut ledger = lived_through(BEFORE_MONEY);
+    let mut ledger = ledger_after_steps(BEFORE_MONEY);
     let outcomes = accept(&mut ledger, 30, 1, ticket_scenario());
     check_round_trips("tickets", &ticket_scenario(), &outcomes, &ledger);
 }
 
 #[test]
 fn sales_survive_encoding() {
-    check_round_trips("basic", &scenario(), &outcomes(), &lived());
+    check_round_trips("basic", &scenario(), &outcomes(), &populated());
 }
 
 /// Cuts every frame at every place and flips every byte. Each time reading fails, or the result is the same.
 #[test]
 fn a_damaged_snapshot_is_refused() {
-    let whole = frames(&lived());
+    let whole = frames(&populated());
     for place in 0..whole.len() {
         for length in 0..whole[place].len() {
             let mut cut = whole.clone();
@@ -345,7 +345,7 @@ fn a_damaged_snapshot_is_refused() {
             assert!(read(cut).is_err(), "frame {place} cut to {length}");
         }
     }
-    check_flipped_bytes(&lived());
+    check_flipped_bytes(&populated());
 }
 
 #[test]
@@ -391,7 +391,7 @@ fn an_event_needs_its_plan_fitting_prices_and_a_sound_ttl_and_is_created_once() 
 
 #[test]
 fn steady_time_never_goes_back() {
-    let mut ledger = lived();
+    let mut ledger = populated();
     let steady = ledger.now().steady;
     let before = Timestamp(ledger.at().0 - 7);
     ledger.apply(before, &hold(7, &[4], &[]), &mut Vec::new());
@@ -421,7 +421,7 @@ fn holds_begin_and_end_at_either_end_of_time() {
 
 #[test]
 fn a_frozen_copy_reports_the_same_pending_work() {
-    let ledger = lived_through(BEFORE_MONEY);
+    let ledger = ledger_after_steps(BEFORE_MONEY);
     let frozen = ledger.clone();
     assert_eq!(frozen.next_deadline(), ledger.next_deadline());
     assert!(ledger.next_deadline().is_some());
@@ -438,7 +438,7 @@ fn a_frozen_copy_reports_the_same_pending_work() {
 fn damage_in_memory_is_noticed() {
     use crate::seats::records::Cell;
     use crate::states::SeatState;
-    let wound = |hurt: fn(&mut EventSale)| damage(lived_through(BEFORE_MONEY), hurt);
+    let wound = |hurt: fn(&mut EventSale)| damage(ledger_after_steps(BEFORE_MONEY), hurt);
     wound(|sale| assert!(sale.cells.set(0, Cell::FREE).is_some()));
     wound(|sale| assert!(sale.cells.set(5, Cell::new(SeatState::Held, 1)).is_some()));
     wound(|sale| sale.areas[0].available += 1);
@@ -452,7 +452,7 @@ fn damage_in_memory_is_noticed() {
     wound(|sale| sale.orders.get_mut(&order_id(1)).unwrap().refunded += 1);
     wound(|sale| sale.orders.get_mut(&order_id(1)).unwrap().attempts.clear());
     wound(|sale| sale.holds.get_mut(&hold_id(1)).unwrap().created_at = Steady(3));
-    let mut ledger = lived_through(BEFORE_MONEY);
+    let mut ledger = ledger_after_steps(BEFORE_MONEY);
     ledger.digest.add(1);
     assert_eq!(ledger.check_invariants(), Err("the digest of the records does not match".to_string()));
 }

@@ -142,10 +142,10 @@ impl SeatLedger {
         self.outbox.undelivered(user)
     }
 
-    fn with_agenda<T>(&self, look: impl FnOnce(&Agenda) -> T) -> T {
+    fn with_agenda<T>(&self, select: impl FnOnce(&Agenda) -> T) -> T {
         match &self.agenda {
-            Some(agenda) => look(agenda),
-            None => look(&Agenda::of(&self.events)),
+            Some(agenda) => select(agenda),
+            None => select(&Agenda::of(&self.events)),
         }
     }
 

@@ -121,11 +121,11 @@ impl Model {
         let floor = if places > 0 { format!("Floor*{places}") } else { String::new() };
         let (office, code) = (if user == SELLER { "office=yes" } else { "" }, if has_code { "promo=FIVE" } else { "" });
         let line = format!("hold A{} {floor} user={user} id=h{number} {office} {code}", 1 + a % 12);
-        let Some(SeatOutcome::Hold(told)) = self.run(if user == SELLER { "hold in person" } else { "hold" }, &line) else { return };
+        let Some(SeatOutcome::Hold(quoted)) = self.run(if user == SELLER { "hold in person" } else { "hold" }, &line) else { return };
         let ticket = |price| Ticket { full_price: price, price, kind: 0, is_void: false, entries: 0 };
         let tickets: Vec<Ticket> = (0..=places).map(|at| ticket(self.prices[usize::from(at > 0)])).collect();
         let total = tickets.iter().map(|ticket| ticket.price).sum::<u64>() - if has_code { 500 } else { 0 };
-        assert_eq!(told.total, total, "{line}");
+        assert_eq!(quoted.total, total, "{line}");
         let refunds = self.script.sale().terms().refunds;
         self.promises.push(Promise { user, tickets, total, refunds, attempts: 0, is_sold: false, refunded: 0 });
         let has: usize = (0..=number).filter(|other| self.promises[*other].user == user).map(|other| self.live(other)).sum();
@@ -137,7 +137,7 @@ impl Model {
         let kinds: Vec<usize> = (0..promise.tickets.len()).map(|at| (choice as usize >> at) % 3).collect();
         let names: Vec<&str> = kinds.iter().map(|kind| TYPES[*kind]).collect();
         let line = format!("types h{number} {} user={}", names.join(" "), promise.user);
-        let Some(SeatOutcome::Hold(told)) = self.run("types", &line) else { return };
+        let Some(SeatOutcome::Hold(quoted)) = self.run("types", &line) else { return };
         let promise = &mut self.promises[number];
         assert_eq!(promise.attempts, 0, "{line}: a payment has been started");
         for (ticket, kind) in promise.tickets.iter_mut().zip(kinds).filter(|(ticket, kind)| ticket.kind != *kind) {
@@ -146,7 +146,7 @@ impl Model {
             promise.total = promise.total + price - ticket.price;
             (ticket.kind, ticket.price) = (kind, price);
         }
-        assert_eq!(told.total, promise.total, "{line}");
+        assert_eq!(quoted.total, promise.total, "{line}");
     }
 
     /// Takes the next step towards a sale.
@@ -163,9 +163,9 @@ impl Model {
         assert!(outcome.is_some() || what != "confirm", "{line}: {:?}", self.script.outcome);
         let promise = &mut self.promises[number];
         match outcome {
-            Some(SeatOutcome::Paying(told)) => {
+            Some(SeatOutcome::Paying(quoted)) => {
                 promise.attempts += 1;
-                assert_eq!(told.total, total, "{line}");
+                assert_eq!(quoted.total, total, "{line}");
             }
             Some(SeatOutcome::Confirmed(sold)) => {
                 if user == SELLER {
@@ -174,10 +174,10 @@ impl Model {
                 assert_eq!(sold.total, promise.total, "{line}");
                 // A discount is divided among the tickets. Without one, each costs what the buyer was told.
                 let is_discounted = promise.total < promise.tickets.iter().map(|ticket| ticket.price).sum::<u64>();
-                for (told, issued) in promise.tickets.iter_mut().zip(self.script.sale().order_ref(sold.order).unwrap().tickets.iter()) {
-                    assert!(issued.price == told.price || (is_discounted && issued.price < told.price), "{line}: {issued:?}");
-                    assert_eq!(issued.ticket_type.map_or(0, |number| number.index() + 1), told.kind, "{line}");
-                    told.price = issued.price;
+                for (quoted, issued) in promise.tickets.iter_mut().zip(self.script.sale().order_ref(sold.order).unwrap().tickets.iter()) {
+                    assert!(issued.price == quoted.price || (is_discounted && issued.price < quoted.price), "{line}: {issued:?}");
+                    assert_eq!(issued.ticket_type.map_or(0, |number| number.index() + 1), quoted.kind, "{line}");
+                    quoted.price = issued.price;
                 }
                 promise.is_sold = true;
             }

@@ -92,17 +92,17 @@ pub async fn read(target: &Target, id: ArchiveId) -> anyhow::Result<Option<Bytes
     Ok(file)
 }
 
-/// Checks that the target has an intact file of every archived event. Reports the reasons to `told`.
+/// Checks that the target has an intact file of every archived event. Reports the reasons to `report`.
 ///
 /// # Errors
 /// The events whose orders could not be read after a restore.
-pub async fn check(target: &Target, files: &[ListedFile], told: &mut dyn FnMut(String)) -> anyhow::Result<()> {
+pub async fn check(target: &Target, files: &[ListedFile], report: &mut dyn FnMut(String)) -> anyhow::Result<()> {
     let mut lacking: Vec<EventId> = Vec::new();
     for listed in files.iter().filter(|listed| listed.is_needed) {
         match read(target, listed.id).await {
             Ok(Some(_)) => continue,
-            Ok(None) => told(format!("{} of {} is not in the backup", listed.id, listed.event)),
-            Err(error) => told(format!("{error:#}")),
+            Ok(None) => report(format!("{} of {} is not in the backup", listed.id, listed.event)),
+            Err(error) => report(format!("{error:#}")),
         }
         lacking.push(listed.event);
     }

@@ -100,11 +100,11 @@ impl Stored {
         Ok(Some(bytes))
     }
 
-    /// Reads all rounds, and checks that each follows the one before. Reports its progress to `told`.
+    /// Reads all rounds, and checks that each follows the one before. Reports its progress to `report`.
     ///
     /// # Errors
     /// When one is missing or damaged.
-    pub async fn rounds(&self, target: &Target, told: &mut dyn FnMut(String)) -> anyhow::Result<Vec<StoredRound>> {
+    pub async fn rounds(&self, target: &Target, report: &mut dyn FnMut(String)) -> anyhow::Result<Vec<StoredRound>> {
         let Self { backup, manifest, head, .. } = self;
         let (mut rounds, mut previous) = (Vec::new(), Vec::new());
         for number in 0..=head.round {
@@ -121,7 +121,7 @@ impl Stored {
             rounds.push(StoredRound { number, groups, bytes });
             previous = hash;
             if number.is_multiple_of(100) || number == head.round {
-                told(format!("round {number} of {}", head.round));
+                report(format!("round {number} of {}", head.round));
             }
         }
         Ok(rounds)

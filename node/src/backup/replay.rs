@@ -183,10 +183,10 @@ impl Source<'_> {
     }
 
     /// Replays a group, and checks the invariants of its ledger.
-    async fn check<M: Machine>(&self, group: GroupId, told: &mut dyn FnMut(String)) -> anyhow::Result<Group<M>> {
+    async fn check<M: Machine>(&self, group: GroupId, report: &mut dyn FnMut(String)) -> anyhow::Result<Group<M>> {
         let replay = self.replay::<M>(group).await?;
         replay.machine.check_invariants().map_err(|broken| anyhow::anyhow!("group {group}: {broken}"))?;
-        told(format!("group {group}: checked at entry {}", replay.at.index));
+        report(format!("group {group}: checked at entry {}", replay.at.index));
         Ok(replay)
     }
 }
@@ -210,16 +210,16 @@ pub struct Replayed<'a> {
 }
 
 impl<'a> Replayed<'a> {
-    /// Replays exactly the entries that were stamped up to `until_us`, and checks the invariants. Reports its progress to `told`.
+    /// Replays exactly the entries that were stamped up to `until_us`, and checks the invariants. Reports its progress to `report`.
     ///
     /// # Errors
     /// When any part of the backup is damaged, missing or unknown, or an invariant is broken. There are no partial restores.
-    pub async fn build(target: &'a Target, stored: &'a Stored, until_us: u64, told: &mut dyn FnMut(String)) -> anyhow::Result<Self> {
-        let source = Source { target, stored, rounds: stored.rounds(target, told).await?, until_us };
-        let catalog = source.check::<CatalogLedger>(CATALOG, told).await?;
+    pub async fn build(target: &'a Target, stored: &'a Stored, until_us: u64, report: &mut dyn FnMut(String)) -> anyhow::Result<Self> {
+        let source = Source { target, stored, rounds: stored.rounds(target, report).await?, until_us };
+        let catalog = source.check::<CatalogLedger>(CATALOG, report).await?;
         let (mut groups, mut archive_files, mut queues) = (BTreeMap::from([(CATALOG, catalog.summary())]), Vec::new(), Vec::new());
         for group in stored.counts().event_groups() {
-            let mut seats = source.check::<SeatLedger>(group, told).await?;
+            let mut seats = source.check::<SeatLedger>(group, report).await?;
             groups.insert(group, seats.summary());
             archive_files.extend(seats.machine.stubs().files());
             for (event, queue) in seats.machine.events().filter_map(|sale| Some((sale.id(), sale.queue()?))) {
@@ -227,7 +227,7 @@ impl<'a> Replayed<'a> {
             }
         }
         for group in stored.counts().user_groups() {
-            groups.insert(group, source.check::<AccountLedger>(group, told).await?.summary());
+            groups.insert(group, source.check::<AccountLedger>(group, report).await?.summary());
         }
         Ok(Self { catalog, groups, archive_files, queues, source })
     }

@@ -120,7 +120,7 @@ impl Plan {
         target: &Target,
         stored: &Stored,
         state: &mut Replayed<'_>,
-        told: &mut dyn FnMut(String),
+        report: &mut dyn FnMut(String),
     ) -> anyhow::Result<()> {
         let founders = self.founders(state.catalog.machine.members())?;
         let book = book_of(&founders);
@@ -144,14 +144,14 @@ impl Plan {
                 let written = Seed { group, stamp: summary.progress.stamp, digest: summary.digest, state: frozen.as_mut() };
                 seed(data_dir, &restored, written).with_context(|| format!("cannot write group {group} to {}", data_dir.display()))?;
             }
-            told(format!("group {group}: written for {} nodes", members.len()));
+            report(format!("group {group}: written for {} nodes", members.len()));
         }
         for config in &self.configs {
             let (dir, shard) = (&config.data_dir, book.shard_of(config.node));
-            self.write_files(target, stored, state, (config, shard), told).await?;
+            self.write_files(target, stored, state, (config, shard), report).await?;
             std::fs::remove_file(dir.join(INCOMPLETE)).context("cannot complete the restore")?;
             std::fs::File::open(dir).and_then(|dir| dir.sync_all()).with_context(|| format!("cannot sync {}", dir.display()))?;
-            told(format!("node {}: {} is ready, with shard {shard}", config.node.0, dir.display()));
+            report(format!("node {}: {} is ready, with shard {shard}", config.node.0, dir.display()));
         }
         Ok(())
     }
@@ -174,31 +174,31 @@ impl Plan {
         stored: &Stored,
         state: &Replayed<'_>,
         (config, shard): (&Config, Shard),
-        told: &mut dyn FnMut(String),
+        report: &mut dyn FnMut(String),
     ) -> anyhow::Result<()> {
         let dir = &config.data_dir;
         for image in state.images() {
             match media::read(target, image).await {
                 Ok(Some(bytes)) => crate::media::restore(&config.media, dir, image, bytes).await?,
-                Ok(None) => told(format!("image {image} is not in the backup")),
+                Ok(None) => report(format!("image {image} is not in the backup")),
                 // All backups share this copy, so no other one would restore either.
-                Err(error) => told(format!("image {image} is left out: {error:#}")),
+                Err(error) => report(format!("image {image} is left out: {error:#}")),
             }
         }
         let (files, holds) = (Files::of(dir), |event: EventId| shard.holds(config.groups.of_event_slot(event.slot().number())));
         for ListedFile { event, id, .. } in state.archive_files.iter().copied().filter(|listed| holds(listed.event)) {
             match archive::read(target, id).await {
                 Ok(Some(file)) => files.write(id, &file).with_context(|| format!("cannot write {id} to {}", dir.display()))?,
-                Ok(None) => told(format!("{id} of {event} is not in the backup")),
-                Err(error) => told(format!("{id} of {event} is lost: {error:#}")),
+                Ok(None) => report(format!("{id} of {event} is not in the backup")),
+                Err(error) => report(format!("{id} of {event} is lost: {error:#}")),
             }
         }
         for queue in state.queues(Timestamp(self.cut_us)).iter().filter(|queue| holds(queue.event)) {
             match lists::read(target, stored.backup, queue).await {
                 Ok(Some(bytes)) => JoinLists::new(dir).restore(queue.event, &bytes).context("cannot write a join list")?,
-                Ok(None) => told(format!("the join list of {} is not in the backup", queue.event)),
+                Ok(None) => report(format!("the join list of {} is not in the backup", queue.event)),
                 // Everything else is more important than the order of a queue.
-                Err(error) => told(format!("the join list of {} is lost: {error:#}", queue.event)),
+                Err(error) => report(format!("the join list of {} is lost: {error:#}", queue.event)),
             }
         }
         Ok(())

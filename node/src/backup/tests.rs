@@ -51,7 +51,7 @@ fn forgetful() -> Tuning {
 }
 
 /// Retries during an election.
-async fn insist<T, E: std::fmt::Debug>(attempt: impl AsyncFn(Instant) -> Result<T, E>) -> T {
+async fn retry<T, E: std::fmt::Debug>(attempt: impl AsyncFn(Instant) -> Result<T, E>) -> T {
     let deadline = Instant::now() + Duration::from_secs(60);
     loop {
         match attempt(deadline).await {
@@ -70,7 +70,7 @@ impl Shop {
     }
 
     async fn bootstrap(&self) {
-        insist(async |_| match self.node.bootstrap().await {
+        retry(async |_| match self.node.bootstrap().await {
             Ok(_) | Err(BootstrapError::Refused(_)) => Ok(()),
             Err(error) => Err(error),
         })
@@ -121,7 +121,7 @@ impl Shop {
                 Performer { id: PerformerId(self.made), name: "The Fakes".into(), genre: "noise".into(), owner: None, version: 0 };
             let command = Bytes::from(CatalogLedger::encode_command(&CatalogCommand::PutPerformer { request, performer }));
             let group = self.group(CATALOG);
-            let committed = insist(async |deadline| group.propose(command.clone(), deadline).await).await;
+            let committed = retry(async |deadline| group.propose(command.clone(), deadline).await).await;
             stamps.push((committed.at_us, self.catalog.read().digest().0));
         }
         stamps
@@ -132,7 +132,7 @@ impl Shop {
         let mut groups = BTreeMap::new();
         for id in COUNTS.all() {
             let group = self.group(id);
-            insist(async |deadline| group.read_barrier(deadline).await).await;
+            retry(async |deadline| group.read_barrier(deadline).await).await;
             let end = group.applied();
             groups.insert(id, GroupHistory { history: Arc::new(group.history()), end, digest: group.digest_at(end) });
         }

@@ -14,11 +14,11 @@ use boxoffice_tls::now_s;
 use boxoffice_tls::peers::Peers;
 
 /// How often the files are checked, so that a replaced certificate is loaded even without a new connection.
-const LOOK_EVERY: Duration = Duration::from_secs(5);
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
 /// How often the warning about a certificate is repeated.
-const TELL_EVERY: Duration = Duration::from_secs(12 * 3600);
+const LOG_INTERVAL: Duration = Duration::from_secs(12 * 3600);
 /// How long before a certificate expires the warnings start, in seconds.
-const TELL_BEFORE_S: i64 = 30 * 86_400;
+const WARN_BEFORE_S: i64 = 30 * 86_400;
 
 pub struct Certificates {
     /// For connections between nodes.
@@ -87,17 +87,17 @@ pub fn check(config: &Config) -> anyhow::Result<Vec<String>> {
 
 /// Reloads changed files, and warns when a certificate is about to expire. Never returns.
 pub async fn watch(certificates: Arc<Certificates>) {
-    let mut told: BTreeMap<&str, (u64, Instant)> = BTreeMap::new();
+    let mut warned: BTreeMap<&str, (u64, Instant)> = BTreeMap::new();
     loop {
         for (of, certificate) in certificates.current() {
             let Some(text) = expiry_warning(of, &certificate, now_s()) else { continue };
-            let known = told.get(of).is_some_and(|(end, when)| *end == certificate.not_after_s && when.elapsed() < TELL_EVERY);
+            let known = warned.get(of).is_some_and(|(end, when)| *end == certificate.not_after_s && when.elapsed() < LOG_INTERVAL);
             if !known {
                 tracing::warn!(of, "{text}");
-                told.insert(of, (certificate.not_after_s, Instant::now()));
+                warned.insert(of, (certificate.not_after_s, Instant::now()));
             }
         }
-        tokio::time::sleep(LOOK_EVERY).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
@@ -107,7 +107,7 @@ fn expiry_warning(of: &str, certificate: &Certificate, now_s: u64) -> Option<Str
     if let Some(lapse) = certificate.why_invalid(now_s) {
         return Some(format!("the certificate of tls ({of}) is not valid: {lapse}"));
     }
-    let left = u64::try_from(left).ok().filter(|_| left < TELL_BEFORE_S)?;
+    let left = u64::try_from(left).ok().filter(|_| left < WARN_BEFORE_S)?;
     Some(format!(
         "the certificate of tls ({of}) expires in {}: renew it, for example with `boxoffice cluster cert renew`",
         format_duration(left)

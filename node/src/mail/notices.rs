@@ -2,7 +2,7 @@
 
 use boxoffice_api::backend::{EventView, SaleStage, TicketView};
 use boxoffice_api::pages::palette::{self, Colors};
-use boxoffice_ledger::accounts::{AccountLedger, News, Notice};
+use boxoffice_ledger::accounts::{AccountLedger, Notice, NoticeKind};
 use boxoffice_ledger::command::{EventStatus, OrderRecord};
 use boxoffice_ledger::ids::OrderId;
 use boxoffice_ledger::model::plan::Plan;
@@ -30,40 +30,40 @@ pub fn render(notice: &Notice, ledger: &AccountLedger, event: &EventView, ticket
     let ticket =
         |id| format!("{}{}\n", facts(event), ledger.ticket(notice.user, id).map(|ticket| place(event, &ticket)).unwrap_or_default());
     let (subject, text) = match notice.news {
-        News::Ordered(id) => {
+        NoticeKind::Ordered(id) => {
             (format!("Your tickets for {name}"), format!("Thank you for your order.\n\n{}", ordered(ledger, event, &order(id)?)))
         }
-        News::Refunded { order: id, amount } => {
+        NoticeKind::Refunded { order: id, amount } => {
             let subject = if is_cancelled { format!("Cancelled: {name}") } else { format!("Your refund for {name}") };
             let why = if is_cancelled { format!("{name} is cancelled. ") } else { String::new() };
             let text = refunded(event, &order(id)?, &ledger.tickets_in(notice.user, id), amount, by);
             (subject, format!("{why}{text}\n\n{}", facts(event)))
         }
-        News::RefundFailed { order: id, amount } => {
+        NoticeKind::RefundFailed { order: id, amount } => {
             let money = Money { amount, currency: order(id)?.currency };
             let text =
                 format!("We could not refund {money} to your payment method. The organiser has been told, and still owes you this money.");
             (format!("Your refund for {name} failed"), format!("{text}\n\n{}", facts(event)))
         }
-        News::PaymentFailed(id) => {
+        NoticeKind::PaymentFailed(id) => {
             let subject = format!("Your order for {name} is cancelled");
             let why = "Your payment failed, so your order is cancelled and its tickets are not valid. You were not charged.";
             (subject, format!("{why}\n\n{}", ordered(ledger, event, &order(id)?)))
         }
-        News::ChargedBack(id) => {
+        NoticeKind::ChargedBack(id) => {
             let why = "Your bank has reversed the payment for this order, so its tickets are no longer valid.";
             (format!("Your tickets for {name} are no longer valid"), format!("{why}\n\n{}", ordered(ledger, event, &order(id)?)))
         }
-        News::Received(id) => (format!("Your ticket for {name}"), format!("The ticket is now yours.\n\n{}", ticket(id))),
-        News::Given(id) => {
+        NoticeKind::Received(id) => (format!("Your ticket for {name}"), format!("The ticket is now yours.\n\n{}", ticket(id))),
+        NoticeKind::Given(id) => {
             let text = "The ticket that you offered was accepted. Your QR code for it is no longer valid.";
             (format!("Your ticket for {name} was transferred"), format!("{text}\n\n{}", ticket(id)))
         }
-        News::OfferDeclined(id) => {
+        NoticeKind::OfferDeclined(id) => {
             let text = "The ticket that you offered will not be accepted, so it stays yours. It has a new QR code.";
             (format!("Your offer of a ticket for {name} has ended"), format!("{text}\n\n{}", ticket(id)))
         }
-        News::Lost(id) => {
+        NoticeKind::Lost(id) => {
             let (subject, text) = if is_cancelled {
                 (format!("Cancelled: {name}"), format!("{name} is cancelled. The buyer of your ticket gets the refund."))
             } else {
@@ -73,8 +73,8 @@ pub fn render(notice: &Notice, ledger: &AccountLedger, event: &EventView, ticket
             (subject, format!("{text}\n\n{}", ticket(id)))
         }
         // The event changed again since, and a later notice covers it; or it is cancelled, which has its own notice.
-        News::Changed { starts_at, .. } if is_cancelled || starts_at != event.event.starts_at => return None,
-        News::Changed { known_start, .. } => changed(event, known_start),
+        NoticeKind::Changed { starts_at, .. } if is_cancelled || starts_at != event.event.starts_at => return None,
+        NoticeKind::Changed { known_start, .. } => changed(event, known_start),
         // The other e-mails are in `templates`.
         _ => return None,
     };

@@ -29,7 +29,7 @@ const BACKGROUND_MAX: usize = 512;
 const QUICK: Duration = Duration::from_secs(1);
 
 /// How long the number does not grow after the provider has refused a request.
-const CALM: Duration = Duration::from_secs(10);
+const GROWTH_PAUSE: Duration = Duration::from_secs(10);
 
 /// How much earlier than the configured rate allows a request may be sent. Timers are too coarse for hundreds of requests per second.
 const EARLY_MAX: Duration = Duration::from_millis(20);
@@ -195,7 +195,7 @@ impl Permit<'_> {
         match status {
             Some(429) => {
                 self.pacer.refused.fetch_add(1, Relaxed);
-                window.lock().halve(self.sent_at, 1, CALM);
+                window.lock().halve(self.sent_at, 1, GROWTH_PAUSE);
             }
             // How long an authorization takes depends on the buyer's bank, too.
             _ if self.permit.is_some() => {}
@@ -274,7 +274,7 @@ mod tests {
         assert_eq!(pacer.background_max(), 1);
         burst(&pacer, Some(200)).await;
         assert_eq!(pacer.background_max(), 1, "the number does not grow at once");
-        sleep(CALM).await;
+        sleep(GROWTH_PAUSE).await;
         burst(&pacer, Some(200)).await;
         assert_eq!(pacer.background_max(), 2);
     }
@@ -286,7 +286,7 @@ mod tests {
             burst(&pacer, Some(429)).await;
         }
         assert_eq!(pacer.background_max(), 1);
-        sleep(CALM).await;
+        sleep(GROWTH_PAUSE).await;
         for _ in 0..20 {
             join_all((0..pacer.background_max()).map(|_| capture_in(2 * QUICK, &pacer, Some(200)))).await;
         }

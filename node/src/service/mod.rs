@@ -222,9 +222,9 @@ impl Service {
     }
 
     /// Reads this node's replica of a ledger once it is as fresh as the context requires.
-    pub async fn read<M: Machine, T>(&self, cx: Context, replica: &Replica<M>, look: impl FnOnce(&M) -> T) -> BackendResult<Read<T>> {
+    pub async fn read<M: Machine, T>(&self, cx: Context, replica: &Replica<M>, select: impl FnOnce(&M) -> T) -> BackendResult<Read<T>> {
         let reached = self.fresh(cx, replica.group()).await?;
-        Ok(read_at(replica, reached, look))
+        Ok(read_at(replica, reached, select))
     }
 
     /// Reads an item that this replica may not have yet. If it is missing, a quorum confirms that first. So an item that another node has
@@ -233,23 +233,23 @@ impl Service {
         &self,
         cx: Context,
         replica: &Replica<M>,
-        look: impl Fn(&M) -> Option<T>,
+        select: impl Fn(&M) -> Option<T>,
     ) -> BackendResult<Option<Read<T>>> {
-        let found = self.read(cx, replica, &look).await?;
+        let found = self.read(cx, replica, &select).await?;
         if found.value.is_some() || cx.freshness == Freshness::Linearizable {
             return Ok(some(found));
         }
         let reached = self.barrier(cx, replica.group()).await?;
-        Ok(some(read_at(replica, reached, look)))
+        Ok(some(read_at(replica, reached, select)))
     }
 }
 
 /// Reads a replica that has reached a revision, and returns the revision of the state that was read. Newer entries may have been applied
 /// since, and a client that has seen them must not get an older state from the next node.
-fn read_at<M: Machine, T>(replica: &Replica<M>, (reached, age_ms): (Revision, u64), look: impl FnOnce(&M) -> T) -> Read<T> {
+fn read_at<M: Machine, T>(replica: &Replica<M>, (reached, age_ms): (Revision, u64), select: impl FnOnce(&M) -> T) -> Read<T> {
     let ledger = replica.read();
     let revision = Revision { index: reached.index.max(replica.index()), ..reached };
-    Read { value: look(&ledger), revision, age_ms }
+    Read { value: select(&ledger), revision, age_ms }
 }
 
 fn some<T>(read: Read<Option<T>>) -> Option<Read<T>> {

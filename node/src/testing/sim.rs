@@ -113,18 +113,18 @@ impl Node {
     }
 
     /// Reads the seat ledger of a group.
-    pub fn seats<T>(&self, group: GroupId, look: impl FnOnce(&SeatLedger) -> T) -> Option<T> {
-        self.service.replicas.events.get(&group).map(|replica| look(&replica.read()))
+    pub fn seats<T>(&self, group: GroupId, select: impl FnOnce(&SeatLedger) -> T) -> Option<T> {
+        self.service.replicas.events.get(&group).map(|replica| select(&replica.read()))
     }
 
     /// Reads the account ledger of a group.
-    pub fn accounts<T>(&self, group: GroupId, look: impl FnOnce(&AccountLedger) -> T) -> Option<T> {
-        self.service.replicas.users.get(&group).map(|replica| look(&replica.read()))
+    pub fn accounts<T>(&self, group: GroupId, select: impl FnOnce(&AccountLedger) -> T) -> Option<T> {
+        self.service.replicas.users.get(&group).map(|replica| select(&replica.read()))
     }
 
     /// Reads the catalog.
-    pub fn catalog<T>(&self, look: impl FnOnce(&CatalogLedger) -> T) -> T {
-        look(&self.service.replicas.catalog.read())
+    pub fn catalog<T>(&self, select: impl FnOnce(&CatalogLedger) -> T) -> T {
+        select(&self.service.replicas.catalog.read())
     }
 
     /// The first broken invariant of each ledger, as text.

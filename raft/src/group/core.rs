@@ -31,12 +31,12 @@ use crate::time::ClusterTime;
 use crate::types::{entry_id, vote};
 
 /// How long a leader that an operator chose is exempt from balancing.
-const STAY: Duration = Duration::from_secs(600);
+const MANUAL_LEADER_TTL: Duration = Duration::from_secs(600);
 /// Without a leader that a quorum follows, the group counts as lost on this node after this time. An ordinary election takes less.
 const LOST_AFTER: Duration = Duration::from_secs(2);
 
 /// How long a peer's report about its disk is valid.
-const ROOM_KNOWN: Duration = Duration::from_secs(3);
+const DISK_REPORT_TTL: Duration = Duration::from_secs(3);
 
 /// The leader of a group, as far as this node knows.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -286,7 +286,7 @@ impl GroupCore {
         }
         let has_room = |voter: &u64| match *voter == self.node.0 {
             true => is_writable,
-            false => self.peers.health(*voter, ROOM_KNOWN).is_some_and(|health| health.writable),
+            false => self.peers.health(*voter, DISK_REPORT_TTL).is_some_and(|health| health.writable),
         };
         let voters = self.voters();
         voters.iter().filter(|voter| has_room(voter)).count() > voters.len() / 2
@@ -350,7 +350,7 @@ impl GroupCore {
 
     /// Exempts this group from balancing for a while, because an operator chose this node as its leader.
     pub fn pause_balancing(&self) {
-        *self.stays_until.lock() = Some(Instant::now() + STAY);
+        *self.stays_until.lock() = Some(Instant::now() + MANUAL_LEADER_TTL);
     }
 
     /// Whether this group is exempt from balancing.

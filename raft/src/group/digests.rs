@@ -20,7 +20,7 @@ pub struct Comparison {
     /// The last applied entry of each group in the previous round. By now, the peers have applied it too.
     applied: BTreeMap<GroupId, u64>,
     /// Mismatches that are already logged, by group and peer.
-    told: BTreeSet<(GroupId, u64)>,
+    logged: BTreeSet<(GroupId, u64)>,
 }
 
 /// A peer and its digests.
@@ -28,7 +28,7 @@ pub type PeerDigests = (u64, Vec<GroupDigest>);
 
 impl Comparison {
     pub fn new(groups: Vec<Arc<GroupCore>>) -> Self {
-        Self { groups, applied: BTreeMap::new(), told: BTreeSet::new() }
+        Self { groups, applied: BTreeMap::new(), logged: BTreeSet::new() }
     }
 
     /// Starts a round: returns this node's digests, at one entry per group.
@@ -50,7 +50,7 @@ impl Comparison {
                 of_peers.filter(|(_, other)| other.digest != own.digest).map(|(peer, other)| (peer, &other.digest)).collect();
             if let Some(core) = self.groups.iter().find(|core| core.id.0 == own.group).filter(|_| !others.is_empty()) {
                 core.count_mismatch();
-                for (peer, _) in others.iter().filter(|(peer, _)| self.told.insert((core.id, *peer))) {
+                for (peer, _) in others.iter().filter(|(peer, _)| self.logged.insert((core.id, *peer))) {
                     tracing::error!(group = %core.id, index = own.index, peer, "replica differs from a peer's");
                 }
                 if is_outvoted(&others, book.holders(core.id).len()) {

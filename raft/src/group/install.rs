@@ -18,7 +18,7 @@ use crate::types::RaftVote;
 /// Timeout of one chunk.
 const CHUNK_MAX: Duration = Duration::from_secs(30);
 /// How often the sender is notified that its snapshot is still being installed.
-const TELL_EVERY: Duration = Duration::from_secs(5);
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(5);
 
 type HandlerResult = Result<reply::Body, proto::Refused>;
 
@@ -42,12 +42,12 @@ pub async fn receive(core: &Arc<GroupCore>, from: u64, offered: proto::InstallSn
 async fn with_keep_alive<T>(core: &GroupCore, from: u64, offer: &proto::SnapshotOffer, work: impl Future<Output = T>) -> T {
     let mut work = pin!(work);
     loop {
-        if let Ok(done) = timeout(TELL_EVERY, &mut work).await {
+        if let Ok(done) = timeout(PROGRESS_INTERVAL, &mut work).await {
             return done;
         }
         let read = proto::ReadSnapshot { last: offer.last, offset: offer.bytes, bytes_max: 0 };
         // If this call is lost, the next one may arrive.
-        let _ = core.peers.call(from, core.id.0, Lane::Snapshot, request::Body::ReadSnapshot(read), TELL_EVERY).await;
+        let _ = core.peers.call(from, core.id.0, Lane::Snapshot, request::Body::ReadSnapshot(read), PROGRESS_INTERVAL).await;
     }
 }
 

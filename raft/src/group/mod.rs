@@ -42,7 +42,7 @@ use status::{GroupStatus, of_group};
 const READ_RETRY: Duration = Duration::from_millis(20);
 /// Retries, and the pause between them, before a group that seems to have lost its quorum refuses commands. After a stall of this node,
 /// heartbeats may still be waiting next to the commands.
-const LOST_LOOKS: usize = 2;
+const LOST_RETRIES: usize = 2;
 const LOST_PAUSE: Duration = Duration::from_millis(20);
 /// How long a leadership transfer waits for the target to catch up, and then to take over.
 const CATCH_UP_MAX: Duration = Duration::from_millis(500);
@@ -150,7 +150,7 @@ impl Group {
     }
 
     async fn stays_lost(&self) -> bool {
-        for _ in 0..LOST_LOOKS {
+        for _ in 0..LOST_RETRIES {
             sleep(LOST_PAUSE).await;
             if !self.core.has_lost_quorum() {
                 return false;

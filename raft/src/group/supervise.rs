@@ -25,7 +25,7 @@ use crate::state_machine::Machines;
 use crate::types::{entry_id, log_id};
 
 /// How often a core is checked that reports no change.
-const LOOK: Duration = Duration::from_millis(500);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// A peer that responded within this time is reachable.
 const ALIVE: Duration = Duration::from_secs(3);
 
@@ -157,7 +157,7 @@ async fn found_and_follow(core: &Arc<GroupCore>, raft: &Raft) {
         } else if !initialized {
             initialized = found(core, raft, since).await;
         }
-        let pause = if initialized { LOOK } else { LOOK / 10 };
+        let pause = if initialized { POLL_INTERVAL } else { POLL_INTERVAL / 10 };
         // A timeout is normal. An error means that the core is gone.
         if let Ok(Err(_)) = timeout(pause, roles.changed()).await {
             return;

@@ -28,7 +28,7 @@ const DIR: &str = "/node/log";
 const NODE: u64 = 7;
 
 /// A log whose loops run only when a test steps them.
-struct Rig {
+struct TestLog {
     disk: SimDisk,
     log: Log,
     writer: Writer,
@@ -41,7 +41,7 @@ fn options() -> LogOptions {
     LogOptions { segment_bytes: 16 << 10, short_segment_bytes: 16 << 10, free_bytes_min: 0, memory_bytes: 1 << 10, ..LogOptions::new(DIR) }
 }
 
-impl Rig {
+impl TestLog {
     fn new() -> Self {
         Self::open(&SimDisk::new(), options()).unwrap()
     }

@@ -12,12 +12,12 @@ use crate::group::core::GroupCore;
 use crate::log::Log;
 use crate::peers::PeerClient;
 
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const ALIVE: Duration = Duration::from_millis(2500);
 
 /// Runs until the node stops. A `spread_after` of zero disables balancing, but not the moves off a full disk.
 pub async fn run(groups: Vec<Arc<GroupCore>>, peers: Arc<PeerClient>, log: Log, spread_after: Duration) {
-    let mut ticks = interval(LOOK_EVERY);
+    let mut ticks = interval(POLL_INTERVAL);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
         ticks.tick().await;

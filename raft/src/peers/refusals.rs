@@ -8,7 +8,7 @@ use parking_lot::Mutex;
 use tokio::time::Instant;
 
 /// Interval between two log lines of one kind.
-const TELL_EVERY: Duration = Duration::from_secs(10);
+const LOG_INTERVAL: Duration = Duration::from_secs(10);
 
 /// Refusals since the start.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -29,7 +29,7 @@ pub struct Refusals {
 #[derive(Default)]
 struct Tally {
     count: AtomicU64,
-    told: Mutex<Option<Instant>>,
+    logged_at: Mutex<Option<Instant>>,
 }
 
 impl Refusals {
@@ -56,10 +56,10 @@ impl Tally {
     /// Counts one refusal. Returns whether it should be logged.
     fn count_and_log(&self) -> bool {
         self.count.fetch_add(1, Relaxed);
-        let mut told = self.told.lock();
-        let is_due = told.is_none_or(|last| last.elapsed() >= TELL_EVERY);
+        let mut logged_at = self.logged_at.lock();
+        let is_due = logged_at.is_none_or(|last| last.elapsed() >= LOG_INTERVAL);
         if is_due {
-            *told = Some(Instant::now());
+            *logged_at = Some(Instant::now());
         }
         is_due
     }

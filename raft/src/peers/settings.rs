@@ -69,7 +69,7 @@ impl Settings {
 mod tests {
     use super::*;
 
-    fn told(fingerprint: u64) -> Vec<proto::Setting> {
+    fn reported(fingerprint: u64) -> Vec<proto::Setting> {
         vec![proto::Setting { name: "secret".to_owned(), fingerprint }]
     }
 
@@ -78,7 +78,7 @@ mod tests {
         let view = |own: u64, peers: &[(u64, u64)], members: [u64; 2]| {
             let settings = Settings::default();
             settings.set_own(BTreeMap::from([("secret".to_owned(), own)]));
-            peers.iter().for_each(|(peer, fingerprint)| settings.record_peer(*peer, told(*fingerprint)));
+            peers.iter().for_each(|(peer, fingerprint)| settings.record_peer(*peer, reported(*fingerprint)));
             let found = settings.compare(&members.map(NodeId)).remove(0);
             (found.differ.iter().map(|node| node.0).collect::<Vec<_>>(), found.has_majority)
         };

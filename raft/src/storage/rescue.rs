@@ -93,11 +93,11 @@ impl Rescue {
 
 /// The newest intact snapshot of a group in any of the directories.
 fn newest(disk: &Arc<dyn Disk>, dirs: &[PathBuf], cluster: &ClusterName, group: GroupId) -> Result<Option<Snapshot>, RescueError> {
-    let look = |dir: &PathBuf| {
+    let inspect = |dir: &PathBuf| {
         let found = store::list_read_only(disk, &snapshot_dir(Path::new(dir)), cluster, group);
         found.map_err(|source| RescueError::Io { action: "read the snapshots", dir: dir.clone(), source })
     };
-    let found = dirs.iter().map(look).collect::<Result<Vec<_>, _>>()?;
+    let found = dirs.iter().map(inspect).collect::<Result<Vec<_>, _>>()?;
     Ok(found.into_iter().flatten().max_by_key(|snapshot| snapshot.last.index))
 }
 

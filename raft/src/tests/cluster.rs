@@ -340,12 +340,12 @@ pub async fn bootstrap(node: &RaftNode) {
 /// Adds a number exactly once, no matter how often the command is sent.
 pub async fn add_once(group: &Group, number: u64) -> Result<Committed, ProposeError> {
     static KEYS: AtomicU64 = AtomicU64::new(1);
-    insist(group, format!("+{number} {}", KEYS.fetch_add(1, Ordering::SeqCst))).await
+    retry(group, format!("+{number} {}", KEYS.fetch_add(1, Ordering::SeqCst))).await
 }
 
 /// Retries a command while there is no leader, or if its outcome is unknown. On a machine that stalls, there are elections without a fault,
 /// and a leader briefly does not know which disks have room.
-pub async fn insist(group: &Group, command: String) -> Result<Committed, ProposeError> {
+pub async fn retry(group: &Group, command: String) -> Result<Committed, ProposeError> {
     let begun = Instant::now();
     loop {
         match group.propose(Bytes::from(command.clone()), Instant::now() + SOON).await {

@@ -14,7 +14,7 @@ use crate::proto::request::Body;
 const GROUP: u32 = 1;
 
 /// Two nodes have committed the number 4, and one of them was saved before. The third node is down, and does not know the number.
-struct Scene {
+struct Scenario {
     cluster: Cluster,
     saved: u64,
     knowing: u64,
@@ -22,7 +22,7 @@ struct Scene {
     disk: SimDisk,
 }
 
-impl Scene {
+impl Scenario {
     async fn new(saves_leader: bool) -> Self {
         let mut cluster = Cluster::new(2, quick()).await;
         cluster.add(1, GROUP, 1).await.expect("all are well");
@@ -91,7 +91,7 @@ impl Scene {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_reverted_leader_or_follower_is_refused_while_it_runs() {
     for saves_leader in [true, false] {
-        let mut scene = Scene::new(saves_leader).await;
+        let mut scene = Scenario::new(saves_leader).await;
         // The peer learns with the next message that the node has synced the entry.
         scene.cluster.add(scene.knowing, GROUP, 5).await.expect("two nodes are a majority");
         scene.revert();
@@ -101,14 +101,14 @@ async fn a_reverted_leader_or_follower_is_refused_while_it_runs() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_reverted_leader_that_has_filled_its_log_again_is_refused() {
-    let mut scene = Scene::new(true).await;
+    let mut scene = Scenario::new(true).await;
     scene.revert_and_write().await;
     scene.check_refusal().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_election_does_not_hide_that_an_entry_id_was_used_twice() {
-    let mut scene = Scene::new(true).await;
+    let mut scene = Scenario::new(true).await;
     scene.revert_and_write().await;
     scene.cluster.kill(scene.saved);
     scene.cluster.start(scene.saved);
@@ -117,11 +117,11 @@ async fn an_election_does_not_hide_that_an_entry_id_was_used_twice() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_leader_that_a_reverted_node_elected_gets_no_help_to_replace_committed_entries() {
-    let mut scene = Scene::new(false).await;
+    let mut scene = Scenario::new(false).await;
     scene.cluster.wires.isolate(scene.knowing);
     scene.revert();
     scene.cluster.wires.refuse(|_| false);
-    let Scene { mut cluster, saved, knowing, away, .. } = scene;
+    let Scenario { mut cluster, saved, knowing, away, .. } = scene;
     cluster.start(away);
     cluster.add(away, GROUP, 8).await.expect("nobody who knows better is there");
     let leader = cluster.leader(GROUP).await;

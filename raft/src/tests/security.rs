@@ -57,10 +57,10 @@ impl Certificates {
 
 /// Responds to every call with a pong of node 1, and records the callers.
 #[derive(Default)]
-struct Parrot(Mutex<Vec<u64>>);
+struct PongServer(Mutex<Vec<u64>>);
 
 #[async_trait]
-impl PeerService for Parrot {
+impl PeerService for PongServer {
     async fn handle(&self, request: PeerRequest) -> PeerReply {
         self.0.lock().push(request.from().0);
         let body = Some(reply::Body::Pong(proto::Pong { wall_us: 1, writable: true, ..Default::default() }));
@@ -73,20 +73,20 @@ struct Node1 {
     address: String,
     tls: Arc<TlsPeers>,
     refusals: Arc<Refusals>,
-    parrot: Arc<Parrot>,
+    pong_server: Arc<PongServer>,
 }
 
 impl Node1 {
     async fn start(certificates: &Certificates) -> Self {
         let tls = certificates.open(1, &certificates.name(1));
-        let (refusals, parrot) = (Arc::new(Refusals::default()), Arc::new(Parrot::default()));
+        let (refusals, pong_server) = (Arc::new(Refusals::default()), Arc::new(PongServer::default()));
         let security = Security::new(tls.clone(), &cluster_name());
         security.update_members((1..=3).map(NodeId));
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
         let address = listener.local_addr().expect("bound").to_string();
         let acceptor = PeerAcceptor { security: Some(security), refusals: refusals.clone() };
-        tokio::spawn(serve(listener, acceptor, parrot.clone(), std::future::pending()));
-        Self { address, tls, refusals, parrot }
+        tokio::spawn(serve(listener, acceptor, pong_server.clone(), std::future::pending()));
+        Self { address, tls, refusals, pong_server }
     }
 
     /// A client with this certificate that calls node 1.
@@ -124,7 +124,7 @@ async fn a_node_speaks_for_itself_only() {
     assert_eq!(node.refusals.counts(), Default::default());
     assert!(ping(&two, 3).await.is_err(), "node 2 speaks for node 3");
     eventually("it to be counted", || node.refusals.counts().identities == 1).await;
-    assert_eq!(*node.parrot.0.lock(), [2], "the call of an impostor is not looked at");
+    assert_eq!(*node.pong_server.0.lock(), [2], "the call of an impostor is not looked at");
     // The certificate of a member's number in another cluster, and that of a number that is not a member.
     for (number, name) in [(4, "node-2.elsewhere".to_owned()), (9, certificates.name(9))] {
         certificates.make(number, &name);
@@ -138,7 +138,7 @@ async fn a_node_speaks_for_itself_only() {
     let lost = way(tls, 3, &node.address, &refusals);
     assert!(matches!(ping_node(&lost, 2, 3).await, Err(PeerError::NotSent(_))));
     assert_eq!(refusals.counts().handshakes, 1);
-    assert_eq!(*node.parrot.0.lock(), [2]);
+    assert_eq!(*node.pong_server.0.lock(), [2]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -162,7 +162,7 @@ async fn strangers_do_not_get_past_the_handshake() {
     let stranger = Arc::new(TlsPeers::open(files, &own.name(2)).expect("they fit"));
     assert!(ping(&node.caller(stranger), 2).await.is_err());
     eventually("it to be counted", || node.refusals.counts().handshakes >= 2).await;
-    assert!(node.parrot.0.lock().is_empty());
+    assert!(node.pong_server.0.lock().is_empty());
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

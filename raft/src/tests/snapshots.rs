@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
-use super::cluster::{Cluster, DATA_DIR, SOON, Writers, eventually, insist, quick};
+use super::cluster::{Cluster, DATA_DIR, SOON, Writers, eventually, quick, retry};
 use crate::disk::Disk;
 use crate::options::Tuning;
 
@@ -56,7 +56,7 @@ async fn a_follower_that_missed_everything_catches_up_by_snapshot_under_load() {
 #[ignore = "campaign"]
 async fn power_cuts_during_installs_leave_a_node_that_can_start() {
     let mut cluster = Cluster::new(1, forgetful()).await;
-    insist(&cluster.group(1, 0), "bulk 300000".to_owned()).await.expect("healthy");
+    retry(&cluster.group(1, 0), "bulk 300000".to_owned()).await.expect("healthy");
     let writers = Writers::start(&cluster, 0, &[1, 2]);
     for seed in 1..=5 {
         let missing = cluster.group(3, 0).applied();
@@ -151,7 +151,7 @@ async fn a_snapshot_on_demand_and_many_groups_taking_turns() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_follower_catches_up_although_snapshots_are_taken_faster_than_it_reads_one() {
     let mut cluster = Cluster::new(1, forgetful()).await;
-    insist(&cluster.group(1, 0), "bulk 80000".to_owned()).await.expect("healthy");
+    retry(&cluster.group(1, 0), "bulk 80000".to_owned()).await.expect("healthy");
     let writers = Writers::start(&cluster, 0, &[1, 2]);
     let missing = cluster.group(3, 0).applied();
     cluster.kill(3);

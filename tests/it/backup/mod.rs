@@ -140,7 +140,7 @@ struct Lost {
 }
 
 /// The first cluster, with a priced event and one that is cancelled by mistake.
-struct Drill {
+struct SourceCluster {
     cluster: Cluster,
     coordinator: Client,
     event: String,
@@ -150,7 +150,7 @@ struct Drill {
     key: String,
 }
 
-impl Drill {
+impl SourceCluster {
     async fn start(place: &Path) -> Self {
         let (dir, key) = (place.join("backups"), place.join("key"));
         std::fs::create_dir(&dir).expect("it is new");
@@ -224,7 +224,7 @@ impl Drill {
 #[tokio::test]
 async fn a_lost_cluster_is_restored_from_its_backup() {
     let place = tempfile::tempdir().expect("a folder");
-    let drill = Drill::start(place.path()).await;
+    let drill = SourceCluster::start(place.path()).await;
     let lost = drill.lose().await;
     let verified = json_of(&drill.with(&["verify"]));
     assert_eq!(verified["groups"].as_array().map(Vec::len), Some(5), "{verified}");

@@ -75,12 +75,12 @@ async fn an_exhausted_tier_raises_the_price_for_everybody() {
         (&json!("tier_exhausted"), &json!(1), &json!(2), &json!(1500))
     );
     // The change feed has the price change, too.
-    let told = shop::eventually("the change in the feed", TIMEOUT, async || {
+    let received = shop::eventually("the change in the feed", TIMEOUT, async || {
         let reply = staff.get(&format!("/changes?event={event}&type=price.changed")).await;
         reply.text.lines().next().and_then(|line| serde_json::from_str::<Value>(line).ok())
     })
     .await;
-    assert_eq!(told["data"]["price"], *first);
+    assert_eq!(received["data"]["price"], *first);
 }
 
 #[tokio::test]

@@ -40,7 +40,7 @@ async fn only_the_owner_changes_a_venue_or_performer() {
 async fn the_owner_gets_proposed_corrections() {
     let (owner, person) = people::organiser(cluster(), 1).await;
     let venue = shop::build_venue(&owner, 4).await;
-    let told = coordinator().post(&format!("/venue/{venue}/correction"), &json!({"text": "Its name is Gro\u{df}er Saal."})).await;
-    assert_eq!(told.status, 202, "{}", told.text);
+    let received = coordinator().post(&format!("/venue/{venue}/correction"), &json!({"text": "Its name is Gro\u{df}er Saal."})).await;
+    assert_eq!(received.status, 202, "{}", received.text);
     cluster().email_with(&person.email, "Its name is Gro\u{df}er Saal.").await.expect("an e-mail");
 }

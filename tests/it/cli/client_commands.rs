@@ -62,8 +62,8 @@ fn an_event_is_created_and_sold_from_the_command_line() {
     same("hold-create.json", &json(&held));
     let hold = shop::id(&held);
     let other = caller(cluster, Role::Customer);
-    let told = other.refused(4, &["hold", "create", &event, "--seat", "0", "--seat", "1"]);
-    assert!(told.contains("seat_unavailable"), "{told}");
+    let stderr = other.refused(4, &["hold", "create", &event, "--seat", "0", "--seat", "1"]);
+    assert!(stderr.contains("seat_unavailable"), "{stderr}");
     assert_eq!(other.refused(3, &["hold", "get", &event, &hold]).lines().count(), 1, "what is somebody else's is not found");
     same("hold-get", &table(&buyer.ok(&["hold", "get", &event, &hold])));
     let paid = buyer.json(&["hold", "pay", &event, &hold, "--key", "one"]);
@@ -93,8 +93,8 @@ fn refusals_have_exit_codes() {
     let (customer, nobody) = (caller(cluster, Role::Customer), Caller { endpoint: cluster.url(1), ..Caller::default() });
     let missing = "evt_00000000000000000000000000";
     for words in [&["event", "get", missing][..], &["venue", "get", "ven_x"], &["hold", "create", missing, "--best", "1"]] {
-        let told = customer.refused(3, words);
-        assert!(told.starts_with("error: "), "{told}");
+        let stderr = customer.refused(3, words);
+        assert!(stderr.starts_with("error: "), "{stderr}");
     }
     let words = ["venue", "create", "--name", "X", "--city", "X", "--country", "DE", "--time-zone", "Europe/Berlin"];
     assert!(customer.refused(5, &words).contains("forbidden"));

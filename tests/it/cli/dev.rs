@@ -160,11 +160,11 @@ fn walk_through(base: &str, folder: &Path) {
         if output.status.success() && err.is_empty() && out.matches("Ticket: tkt_").count() == 2 && out.contains("/e/evt_") {
             return;
         }
-        let told = format!("{script}\n--- printed\n{out}\n--- errors\n{err}");
+        let transcript = format!("{script}\n--- printed\n{out}\n--- errors\n{err}");
         // A busy node may respond like this, or leave the payment in progress. A reader would run the block again.
         let is_busy = ["error: 503", "error: 504"].iter().any(|word| err.contains(word)) || (err.is_empty() && out.contains("Hold: hld_"));
-        assert!(is_busy && walk < WALKS, "{told}");
-        eprintln!("walks again after: {told}");
+        assert!(is_busy && walk < WALKS, "{transcript}");
+        eprintln!("walks again after: {transcript}");
     }
 }
 
@@ -181,10 +181,10 @@ fn follow_tutorial(dev: &Dev, folder: &Path) {
     let script = format!("trap 'kill $! 2>/dev/null || true; wait' EXIT\n{script}");
     let output = Command::new("sh").args(["-e", "-c", &script]).current_dir(folder).output().expect("sh runs");
     let (out, err) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
-    let told = format!("--- printed\n{out}\n--- errors\n{err}");
-    assert!(output.status.success(), "{told}");
+    let transcript = format!("--- printed\n{out}\n--- errors\n{err}");
+    assert!(output.status.success(), "{transcript}");
     let ticket = out.lines().find_map(|line| line.strip_prefix("Ada bought ")).unwrap_or_default();
     for line in ["Killed node ", &format!("Ada still has {ticket}"), "has tkt_", "Her seat: seat_unavailable", "The other seat: active"] {
-        assert!(out.contains(line), "{line:?} is missing\n{told}");
+        assert!(out.contains(line), "{line:?} is missing\n{transcript}");
     }
 }

@@ -90,13 +90,13 @@ async fn a_request_id_is_in_the_logs_of_all_involved_nodes() {
         assert_eq!(response.header("x-request-id"), Some(read.as_str()));
         let [write_end, read_end] = [&write, &read].map(|id| id[id.len() - 16..].to_owned());
         let named = |node: u64, request: &str, what: &str| lines_of(node, request).iter().any(|line| line.contains(what));
-        let told = named(edge, &write, "answered")
+        let is_reported = named(edge, &write, "answered")
             && named(edge, &write_end, "forwarded to the leader")
             && named(leader, &write_end, "received a forwarded command")
             && named(leader, &write_end, "committed")
             && named(edge, &read, "answered")
             && named(leader, &read_end, "received a read index request");
-        told.then_some(())
+        is_reported.then_some(())
     })
     .await;
 }

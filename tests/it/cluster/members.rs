@@ -92,11 +92,11 @@ async fn a_dead_node_is_taken_out(cluster: &Cluster, event: &str) {
 
     cluster.spawn(3).expect("it starts");
     shop::eventually("node 3 to be told", SOON, async || cluster.log(3).contains("was removed from the cluster").then_some(())).await;
-    let told = async || {
+    let is_reported = async || {
         let status = cluster.client(3, Role::Operator).try_get("/status").await.ok()?;
         (status.status == 200 && status.body["expelled"].is_string()).then_some(())
     };
-    shop::eventually("node 3 to say so", SOON, told).await;
+    shop::eventually("node 3 to say so", SOON, is_reported).await;
     assert!(!cluster.is_ready(3));
     let _ = cluster.anonymous_client(3).try_get("/readyz/reads").await.expect("a response").problem(503, "not_ready");
     let refused = shop::try_hold(&cluster.client(3, Role::Customer), event, &[3]).await.expect("a response");

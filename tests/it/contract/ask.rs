@@ -16,7 +16,7 @@ const BUSY: [&str; 5] = ["no_quorum", "overloaded", "not_ready", "outcome_unknow
 const PAUSE: Duration = Duration::from_millis(200);
 
 /// The maximum number of reported errors.
-const TOLD_MAX: usize = 60;
+const REPORTED_MAX: usize = 60;
 
 #[derive(Clone, Debug, Default)]
 pub struct Ask {
@@ -115,7 +115,7 @@ fn escaped(text: &str) -> String {
 }
 
 /// The results of all requests so far.
-pub struct Talk<'a> {
+pub struct Checker<'a> {
     pub rules: &'a Rules,
     /// The number of requests.
     pub sent: usize,
@@ -125,16 +125,16 @@ pub struct Talk<'a> {
     wrong: BTreeMap<(String, String), (String, usize)>,
 }
 
-impl<'a> Talk<'a> {
+impl<'a> Checker<'a> {
     pub fn new(rules: &'a Rules) -> Self {
         Self { rules, sent: 0, done: BTreeSet::new(), wrong: BTreeMap::new() }
     }
 
     /// Sends a request and checks the response. `None` when the request is not valid HTTP.
-    pub async fn tell(&mut self, who: &Client, operation: &Operation, ask: &Ask) -> Option<ActualResponse> {
+    pub async fn send_checked(&mut self, who: &Client, operation: &Operation, ask: &Ask) -> Option<ActualResponse> {
         let response = self.send(who, operation, ask).await?;
         for complaint in self.rules.judge(operation, &response, ask.waits()) {
-            self.complain(operation, ask, &response, &complaint);
+            self.record_error(operation, ask, &response, &complaint);
         }
         if response.is_success() {
             self.done.insert(operation.id.clone());
@@ -144,9 +144,9 @@ impl<'a> Talk<'a> {
 
     /// Sends a request. Its response must have this status and code.
     pub async fn expect(&mut self, who: &Client, operation: &Operation, ask: &Ask, status: u16, code: &str) {
-        let Some(response) = self.tell(who, operation, ask).await else { return };
+        let Some(response) = self.send_checked(who, operation, ask).await else { return };
         if response.status != status || response.code() != code {
-            self.complain(operation, ask, &response, &format!("this should be {status} {code}"));
+            self.record_error(operation, ask, &response, &format!("this should be {status} {code}"));
         }
     }
 
@@ -188,9 +188,9 @@ impl<'a> Talk<'a> {
     }
 
     /// Records an error.
-    pub fn complain(&mut self, operation: &Operation, ask: &Ask, response: &ActualResponse, complaint: &str) {
+    pub fn record_error(&mut self, operation: &Operation, ask: &Ask, response: &ActualResponse, complaint: &str) {
         let body = String::from_utf8_lossy(ask.body.as_deref().unwrap_or_default()).into_owned();
-        let told = String::from_utf8_lossy(response.body.as_deref().unwrap_or_default()).into_owned();
+        let received = String::from_utf8_lossy(response.body.as_deref().unwrap_or_default()).into_owned();
         let short = |text: &str| text.chars().take(300).collect::<String>();
         let example = format!(
             "{} {} {:?} {}\n        -> {} {}",
@@ -199,7 +199,7 @@ impl<'a> Talk<'a> {
             ask.headers,
             short(&body),
             response.status,
-            short(&told)
+            short(&received)
         );
         let known = self.wrong.entry((operation.id.clone(), complaint.to_owned())).or_insert((example, 0));
         known.1 += 1;
@@ -209,6 +209,6 @@ impl<'a> Talk<'a> {
     pub fn complaints(&self) -> Vec<String> {
         let lines =
             self.wrong.iter().map(|((id, complaint), (example, count))| format!("{id}: {complaint} ({count} times)\n    {example}"));
-        lines.take(TOLD_MAX).collect()
+        lines.take(REPORTED_MAX).collect()
     }
 }

@@ -14,7 +14,7 @@ fn pick<'a, T>(rng: &mut Rng, list: &'a [T]) -> &'a T {
 }
 
 /// Creates values for schemas. Ids of existing objects come from a pool.
-pub struct Maker<'a> {
+pub struct Generator<'a> {
     /// The document that contains referenced schemas.
     pub document: &'a Value,
     pub rng: Rng,
@@ -22,7 +22,7 @@ pub struct Maker<'a> {
     pub pool: BTreeMap<String, Vec<String>>,
 }
 
-impl Maker<'_> {
+impl Generator<'_> {
     /// A value for a schema. It satisfies most but not all constraints, so the caller must validate it.
     pub fn value(&mut self, name: &str, schema: &Value) -> Value {
         let schema = resolve(self.document, schema);
@@ -146,7 +146,7 @@ fn size(schema: &Value, name: &str, default: usize) -> usize {
 }
 
 /// All variants of a value with one changed, removed or added member. Some may still be valid; the schema decides.
-pub fn spoilt(value: &Value) -> Vec<Value> {
+pub fn mutations(value: &Value) -> Vec<Value> {
     let mut all: Vec<Value> = replacements();
     // A list of an object's values is not that object.
     all.extend(value.as_object().map(|members| members.values().cloned().collect()));
@@ -220,8 +220,8 @@ fn the_same_seed_makes_the_same_values() {
     });
     let none = Value::Null;
     let make = |seed| {
-        let mut maker = Maker { document: &none, rng: Rng::with_seed(seed), pool: BTreeMap::new() };
-        (0..9).map(|_| maker.value("", &schema)).collect::<Vec<_>>()
+        let mut generator = Generator { document: &none, rng: Rng::with_seed(seed), pool: BTreeMap::new() };
+        (0..9).map(|_| generator.value("", &schema)).collect::<Vec<_>>()
     };
     assert_eq!(make(7), make(7));
     assert_ne!(make(7), make(8));
@@ -230,7 +230,7 @@ fn the_same_seed_makes_the_same_values() {
 
 #[test]
 fn every_place_has_invalid_variants() {
-    let all = spoilt(&json!({"a": 1, "b": [{"c": "x"}, 2]}));
+    let all = mutations(&json!({"a": 1, "b": [{"c": "x"}, 2]}));
     for one in [json!({"b": [{"c": "x"}, 2]}), json!({"a": "", "b": [{"c": "x"}, 2]}), json!({"a": 1, "b": [{"c": "x", "surprise": 1}, 2]})]
     {
         assert!(all.contains(&one), "{one}");

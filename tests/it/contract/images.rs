@@ -30,11 +30,11 @@ impl Script<'_, '_> {
     async fn upload(&mut self, who: &Client) -> String {
         let mut bytes = Cursor::new(Vec::new());
         image::DynamicImage::new_rgb8(400, 20).write_to(&mut bytes, image::ImageFormat::Png).expect("it can be encoded");
-        let operation = self.talk.rules.operation("uploadMedia");
+        let operation = self.checker.rules.operation("uploadMedia");
         let mut ask = Ask::new(operation);
         ask.headers.push(("Content-Type".into(), "image/png".into()));
         ask.body = Some(bytes.into_inner());
-        let response = self.talk.tell(who, operation, &ask).await.expect("well-formed HTTP");
+        let response = self.checker.send_checked(who, operation, &ask).await.expect("well-formed HTTP");
         assert!(response.is_success(), "{} {}", response.status, response.json());
         let image = id(&response.json());
         self.pool.entry("img_".into()).or_default().push(image.clone());

@@ -6,8 +6,8 @@ use boxoffice_ledger::command::Role;
 use boxoffice_tests::http::Client;
 use serde_json::Value;
 
-use super::ask::{Ask, Talk};
-use super::generate::{Maker, spoilt};
+use super::ask::{Ask, Checker};
+use super::generate::{Generator, mutations};
 use super::rules::{ActualResponse, Operation};
 
 /// Texts for parameters. Most are invalid for most parameters.
@@ -43,9 +43,9 @@ const ROUNDS: usize = 3;
 
 /// The callers, and the source of values.
 pub struct Probes<'t, 'r> {
-    pub talk: &'t mut Talk<'r>,
+    pub checker: &'t mut Checker<'r>,
     /// The source of values.
-    pub maker: Maker<'r>,
+    pub generator: Generator<'r>,
     /// A client without a token.
     pub visitor: Client,
     /// A client for each role, ascending.
@@ -73,13 +73,13 @@ impl<'r> Probes<'_, 'r> {
                 let text = match parameter["name"].as_str() {
                     Some("If-Match") => "\"1\"".to_owned(),
                     Some("promo") => "TENTH".to_owned(),
-                    _ => self.maker.parameter(parameter),
+                    _ => self.generator.parameter(parameter),
                 };
                 ask.put(parameter, &text);
             }
         }
         if operation.body.is_some() {
-            ask.body = Some(self.maker.example(&operation.example).to_string().into_bytes());
+            ask.body = Some(self.generator.example(&operation.example).to_string().into_bytes());
         }
         ask
     }
@@ -88,17 +88,17 @@ impl<'r> Probes<'_, 'r> {
     fn drawn(&mut self, operation: &Operation) -> Option<Ask> {
         let mut ask = Ask::new(operation);
         for parameter in operation.parameters.iter().filter(|parameter| parameter["name"] != "Idempotency-Key") {
-            if parameter["required"] == true || parameter["name"] == "q" || self.maker.rng.u8(..3) == 0 {
-                let text = self.maker.parameter(parameter);
-                if !self.talk.rules.allows_text(parameter, &text) {
+            if parameter["required"] == true || parameter["name"] == "q" || self.generator.rng.u8(..3) == 0 {
+                let text = self.generator.parameter(parameter);
+                if !self.checker.rules.allows_text(parameter, &text) {
                     return None;
                 }
                 ask.put(parameter, &text);
             }
         }
         if let Some(schema) = &operation.body {
-            let body = self.maker.value("", schema);
-            if !self.talk.rules.allows_body(operation, &body) {
+            let body = self.generator.value("", schema);
+            if !self.checker.rules.allows_body(operation, &body) {
                 return None;
             }
             ask.body = Some(body.to_string().into_bytes());
@@ -114,7 +114,7 @@ impl<'r> Probes<'_, 'r> {
 
     /// Methods that the path does not have.
     async fn methods(&mut self, operation: &Operation) {
-        let known = self.talk.rules.methods(&operation.path);
+        let known = self.checker.rules.methods(&operation.path);
         if known.first() != Some(&operation.method.as_str()) {
             return; // Once per path.
         }
@@ -126,10 +126,15 @@ impl<'r> Probes<'_, 'r> {
         plain.body = None;
         for method in ["GET", "POST", "PATCH", "DELETE", "PUT"].into_iter().filter(|method| !known.contains(method)) {
             let ask = plain.with_method(method);
-            let Some(response) = self.talk.send(&self.visitor, operation, &ask).await else { continue };
-            let told: BTreeSet<&str> = response.headers.get("allow").into_iter().flat_map(|list| list.split(", ")).collect();
-            if response.status != 405 || response.code() != "method_not_allowed" || told != allowed {
-                self.talk.complain(operation, &ask, &response, &format!("this should be 405 with Allow {allowed:?}, not {told:?}"));
+            let Some(response) = self.checker.send(&self.visitor, operation, &ask).await else { continue };
+            let received: BTreeSet<&str> = response.headers.get("allow").into_iter().flat_map(|list| list.split(", ")).collect();
+            if response.status != 405 || response.code() != "method_not_allowed" || received != allowed {
+                self.checker.record_error(
+                    operation,
+                    &ask,
+                    &response,
+                    &format!("this should be 405 with Allow {allowed:?}, not {received:?}"),
+                );
             }
         }
     }
@@ -140,14 +145,14 @@ impl<'r> Probes<'_, 'r> {
         for token in ["Bearer nonsense", "Bearer a.b.c", "Bearer bo_live_x", "Bearer", "Basic YTpi", "\u{7f}"] {
             let mut ask = self.plain(operation);
             ask.headers.push(("Authorization".into(), token.into()));
-            self.talk.expect(&visitor, operation, &ask, 401, "unauthenticated").await;
+            self.checker.expect(&visitor, operation, &ask, 401, "unauthenticated").await;
         }
         let Some(least) = operation.role else { return };
         let ask = self.plain(operation);
-        self.talk.expect(&visitor, operation, &ask, 401, "unauthenticated").await;
+        self.checker.expect(&visitor, operation, &ask, 401, "unauthenticated").await;
         for (_, caller) in self.callers.clone().iter().filter(|(role, _)| *role < least) {
             let ask = self.plain(operation);
-            self.talk.expect(caller, operation, &ask, 403, "forbidden").await;
+            self.checker.expect(caller, operation, &ask, 403, "forbidden").await;
         }
     }
 
@@ -157,20 +162,20 @@ impl<'r> Probes<'_, 'r> {
         let plain = self.plain(operation);
         if operation.needs_key() {
             let ask = plain.clone().without("Idempotency-Key");
-            self.talk.expect(&who, operation, &ask, 400, "idempotency_key_required").await;
+            self.checker.expect(&who, operation, &ask, 400, "idempotency_key_required").await;
         }
         if operation.header("If-Match").is_some() {
             let ask = plain.clone().renewed().without("If-Match");
-            self.talk.expect(&who, operation, &ask, 428, "precondition_required").await;
+            self.checker.expect(&who, operation, &ask, 428, "precondition_required").await;
         }
         let mut unknown = plain.clone().renewed();
         unknown.add_query("surprise", "1");
         if !operation.is_page() {
-            self.talk.expect(&who, operation, &unknown, 422, "validation_failed").await;
+            self.checker.expect(&who, operation, &unknown, 422, "validation_failed").await;
         }
         let mut long = plain.clone().renewed();
         long.add_query("limit", &"9".repeat(3000));
-        self.talk.expect(&who, operation, &long, 414, "uri_too_long").await;
+        self.checker.expect(&who, operation, &long, 414, "uri_too_long").await;
         for parameter in &operation.parameters {
             let name = parameter["name"].as_str().unwrap_or_default();
             let mut ask = plain.clone().renewed();
@@ -178,14 +183,14 @@ impl<'r> Probes<'_, 'r> {
                 Some("path") => {
                     for text in ["%00", "%ff", "a%0ab"] {
                         ask.put_raw(name, text);
-                        self.talk.expect(&who, operation, &ask, 400, "malformed_request").await;
+                        self.checker.expect(&who, operation, &ask, 400, "malformed_request").await;
                     }
                 }
                 Some("query") => {
-                    let text = self.maker.parameter(parameter);
+                    let text = self.generator.parameter(parameter);
                     ask.add_query(name, &text);
                     ask.add_query(name, &text);
-                    self.talk.expect(&who, operation, &ask, 422, "validation_failed").await;
+                    self.checker.expect(&who, operation, &ask, 422, "validation_failed").await;
                 }
                 _ => {}
             }
@@ -196,7 +201,7 @@ impl<'r> Probes<'_, 'r> {
     async fn parameters(&mut self, operation: &Operation) {
         let who = self.least(operation);
         for parameter in &operation.parameters {
-            let good = self.maker.parameter(parameter);
+            let good = self.generator.parameter(parameter);
             let mut texts: Vec<String> = TEXTS.iter().map(|text| (*text).to_owned()).collect();
             texts.extend([good.to_uppercase(), format!("{good}0"), format!(" {good}"), "w".repeat(600)]);
             texts.extend(good.char_indices().next_back().map(|(end, _)| good[..end].to_owned()));
@@ -205,10 +210,10 @@ impl<'r> Probes<'_, 'r> {
                 let text = if parameter["in"] == "header" { text.trim() } else { &text };
                 let mut ask = self.plain(operation);
                 ask.put(parameter, text);
-                let Some(response) = self.talk.tell(&who, operation, &ask).await else { continue };
-                if response.is_success() && !self.talk.rules.allows_text(parameter, text) {
+                let Some(response) = self.checker.send_checked(&who, operation, &ask).await else { continue };
+                if response.is_success() && !self.checker.rules.allows_text(parameter, text) {
                     let complaint = format!("accepted, though {} may not be like this", parameter["name"]);
-                    self.talk.complain(operation, &ask, &response, &complaint);
+                    self.checker.record_error(operation, &ask, &response, &complaint);
                 }
             }
         }
@@ -221,7 +226,7 @@ impl<'r> Probes<'_, 'r> {
         for header in [("Content-Type", "text/plain"), ("Content-Type", "application/xml"), ("Content-Encoding", "gzip")] {
             let mut ask = plain.with_body("{}");
             ask.headers.push((header.0.into(), header.1.into()));
-            self.talk.expect(&who, operation, &ask, 415, "unsupported_media_type").await;
+            self.checker.expect(&who, operation, &ask, 415, "unsupported_media_type").await;
         }
         // These operations accept larger bodies.
         if !matches!(
@@ -229,28 +234,28 @@ impl<'r> Probes<'_, 'r> {
             "putPlan" | "createLayout" | "createEvent" | "changeEvent" | "importEvents" | "uploadScans" | "uploadMedia"
         ) {
             let ask = plain.with_body(vec![b' '; 64 * 1024 + 1]);
-            self.talk.expect(&who, operation, &ask, 413, "payload_too_large").await;
+            self.checker.expect(&who, operation, &ask, 413, "payload_too_large").await;
         }
         if operation.body.is_none() {
             return;
         }
         let is_signed = operation.header("Stripe-Signature").is_some();
         for broken in BROKEN.iter().map(|text| text.to_vec()).chain([vec![b'['; 30_000]]).filter(|_| !is_signed) {
-            self.talk.expect(&who, operation, &plain.with_body(broken), 400, "malformed_request").await;
+            self.checker.expect(&who, operation, &plain.with_body(broken), 400, "malformed_request").await;
         }
         let most = if operation.example.get("password").is_some() { HASHED_MAX } else { ALLOWED_MAX };
         let mut allowed = 0;
-        let example = self.maker.example(&operation.example);
-        for body in spoilt(&example) {
-            let is_allowed = self.talk.rules.allows_body(operation, &body);
+        let example = self.generator.example(&operation.example);
+        for body in mutations(&example) {
+            let is_allowed = self.checker.rules.allows_body(operation, &body);
             allowed += usize::from(is_allowed);
             if is_allowed && allowed > most {
                 continue;
             }
             let ask = plain.with_body(body.to_string());
-            let Some(response) = self.talk.tell(&who, operation, &ask).await else { continue };
+            let Some(response) = self.checker.send_checked(&who, operation, &ask).await else { continue };
             if response.is_success() && !is_allowed {
-                self.talk.complain(operation, &ask, &response, "accepted, though the schema does not allow this body");
+                self.checker.record_error(operation, &ask, &response, "accepted, though the schema does not allow this body");
             }
         }
     }
@@ -263,10 +268,10 @@ impl<'r> Probes<'_, 'r> {
             for round in 0..ROUNDS {
                 let ask = if round == 0 { Some(self.plain(operation)) } else { self.drawn(operation) };
                 let Some(ask) = ask else { continue };
-                let Some(response) = self.talk.tell(&caller, operation, &ask).await else { continue };
+                let Some(response) = self.checker.send_checked(&caller, operation, &ask).await else { continue };
                 self.check_fair(operation, role, &ask, &response);
                 if operation.header("Idempotency-Key").is_some() {
-                    self.talk.tell(&caller, operation, &ask).await;
+                    self.checker.send_checked(&caller, operation, &ask).await;
                 }
             }
         }
@@ -280,12 +285,12 @@ impl<'r> Probes<'_, 'r> {
             ["another organiser", "other organisers", "only operators can change"].iter().any(|words| detail.contains(words));
         let is_refused = matches!(response.code().as_str(), "unauthenticated" | "forbidden") && !belongs_to_others;
         if is_refused && operation.role.is_some_and(|least| role >= Some(least)) {
-            self.talk.complain(operation, ask, response, "turned away, though the role suffices");
+            self.checker.record_error(operation, ask, response, "turned away, though the role suffices");
         }
         let errors = response.json();
         let codes = errors["errors"].as_array().into_iter().flatten().map(|error| &error["code"]);
         if codes.filter_map(Value::as_str).any(|code| SHAPES.contains(&code)) {
-            self.talk.complain(operation, ask, response, "called misshapen, though the document allows it");
+            self.checker.record_error(operation, ask, response, "called misshapen, though the document allows it");
         }
     }
 }

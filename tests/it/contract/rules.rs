@@ -81,8 +81,8 @@ impl Rules {
         close(&mut closed["components"]["schemas"]);
         let mut operations = Vec::new();
         for (path, methods) in document["paths"].as_object().into_iter().flatten() {
-            for (method, told) in methods.as_object().into_iter().flatten() {
-                operations.push(Operation::new(&document, path, method, told));
+            for (method, spec) in methods.as_object().into_iter().flatten() {
+                operations.push(Operation::new(&document, path, method, spec));
             }
         }
         Self { document, closed, operations, validators: RefCell::default() }
@@ -167,18 +167,18 @@ impl Operation {
         self.responses.get(&200).is_some_and(|response| response.content.contains_key("text/html"))
     }
 
-    fn new(document: &Value, path: &str, method: &str, told: &Value) -> Self {
-        let role = told["security"].as_array().into_iter().flatten().find_map(|way| way["bearer"][0].as_str());
-        let responses = told["responses"].as_object().into_iter().flatten();
-        let list = told["parameters"].as_array().into_iter().flatten();
+    fn new(document: &Value, path: &str, method: &str, spec: &Value) -> Self {
+        let role = spec["security"].as_array().into_iter().flatten().find_map(|way| way["bearer"][0].as_str());
+        let responses = spec["responses"].as_object().into_iter().flatten();
+        let list = spec["parameters"].as_array().into_iter().flatten();
         Self {
-            id: told["operationId"].as_str().unwrap_or_default().to_owned(),
+            id: spec["operationId"].as_str().unwrap_or_default().to_owned(),
             method: method.to_uppercase(),
             path: path.to_owned(),
             role: role.map(|name| name.parse().expect("the name of a role")),
             parameters: list.map(|parameter| resolve(document, parameter).clone()).collect(),
-            body: told["requestBody"]["content"]["application/json"].get("schema").cloned(),
-            example: told["requestBody"]["content"]["application/json"]["example"].clone(),
+            body: spec["requestBody"]["content"]["application/json"].get("schema").cloned(),
+            example: spec["requestBody"]["content"]["application/json"]["example"].clone(),
             responses: responses
                 .map(|(status, response)| (status.parse().expect("a status"), Response::new(document, resolve(document, response))))
                 .collect(),
@@ -197,9 +197,9 @@ impl Operation {
 }
 
 impl Response {
-    fn new(document: &Value, told: &Value) -> Self {
-        let headers = told["headers"].as_object().into_iter().flatten();
-        let content = told["content"].as_object().into_iter().flatten();
+    fn new(document: &Value, spec: &Value) -> Self {
+        let headers = spec["headers"].as_object().into_iter().flatten();
+        let content = spec["content"].as_object().into_iter().flatten();
         Self {
             headers: headers.map(|(name, header)| (name.clone(), resolve(document, header).clone())).collect(),
             content: content

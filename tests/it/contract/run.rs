@@ -11,8 +11,8 @@ use fastrand::Rng;
 use futures::FutureExt;
 use serde_json::Value;
 
-use super::ask::{Ask, Talk};
-use super::generate::Maker;
+use super::ask::{Ask, Checker};
+use super::generate::Generator;
 use super::probes::Probes;
 use super::rules::{Operation, Rules};
 use super::script::Script;
@@ -53,8 +53,8 @@ async fn check_node_1(options: Options) {
     let seed = std::env::var("CONTRACT_SEED").ok().and_then(|text| text.parse().ok()).unwrap_or(SEED);
     let cluster = Cluster::start(options).expect("the cluster starts");
     let rules = Rules::new(served(&cluster).await);
-    let mut talk = Talk::new(&rules);
-    let mut script = Script::new(&mut talk, &cluster);
+    let mut checker = Checker::new(&rules);
+    let mut script = Script::new(&mut checker, &cluster);
     let mut stops = Stops::default();
     stops.part("nodes", script.nodes()).await;
     stops.part("accounts", script.accounts()).await;
@@ -77,8 +77,8 @@ async fn check_node_1(options: Options) {
     let mut callers = vec![(Role::Customer, buyer), (Role::Coordinator, coordinator)];
     callers.extend(others);
     callers.sort_by_key(|(role, _)| *role);
-    let maker = Maker { document: &rules.document, rng: Rng::with_seed(seed), pool };
-    let mut probes = Probes { talk: &mut talk, maker, visitor, callers };
+    let generator = Generator { document: &rules.document, rng: Rng::with_seed(seed), pool };
+    let mut probes = Probes { checker: &mut checker, generator, visitor, callers };
     let mut operations: Vec<&Operation> = rules.operations.iter().collect();
     operations.sort_by_key(|operation| LAST.iter().position(|last| operation.id == *last));
     // Only the campaign has time for all operations. But with shards, nothing keeps a random request from taking away the node that this
@@ -94,19 +94,19 @@ async fn check_node_1(options: Options) {
         probes.probe(operation).await;
     }
 
-    println!("seed {seed}: {} requests in {:.1} s", talk.sent, since.elapsed().as_secs_f64());
-    let mut complaints = talk.complaints();
+    println!("seed {seed}: {} requests in {:.1} s", checker.sent, since.elapsed().as_secs_f64());
+    let mut complaints = checker.complaints();
     complaints.extend(stops.0);
     assert!(complaints.is_empty(), "seed {seed}, {} kinds of failures:\n{}", complaints.len(), complaints.join("\n"));
     if !is_campaign {
         return;
     }
-    let missing = |operation: &&Operation| !talk.done.contains(&operation.id);
+    let missing = |operation: &&Operation| !checker.done.contains(&operation.id);
     let never: Vec<&str> = rules.operations.iter().filter(missing).map(|operation| operation.id.as_str()).collect();
     let unexpected: Vec<&&str> = never.iter().filter(|id| NEVER_DONE.iter().all(|(known, _)| known != *id)).collect();
     assert!(unexpected.is_empty(), "operations that never responded that all is well: {unexpected:?}");
     assert!(never.contains(&"receivePaymentEvent"), "who can sign?");
-    assert!(talk.sent > REQUESTS_MIN, "{} requests only", talk.sent);
+    assert!(checker.sent > REQUESTS_MIN, "{} requests only", checker.sent);
 }
 
 /// Parts of the script that panicked. The random requests run nevertheless.
@@ -139,14 +139,14 @@ async fn a_wrong_document_is_found() {
     assert!(schema.is_object(), "the schema that is changed is there");
     schema["properties"]["claimed"]["type"] = "string".into();
     let rules = Rules::new(document);
-    let mut talk = Talk::new(&rules);
+    let mut checker = Checker::new(&rules);
     let visitor = boxoffice_tests::http::Client::at(&crate::shared::cluster().url(1));
     for id in ["getClaim", "getHealth", "getUser"] {
         let operation = rules.operation(id);
-        talk.tell(&visitor, operation, &Ask::new(operation)).await;
+        checker.send_checked(&visitor, operation, &Ask::new(operation)).await;
     }
     let operation = rules.operation("getUser");
-    talk.expect(&visitor, operation, &Ask::new(operation), 403, "forbidden").await;
-    let complaints = talk.complaints();
+    checker.expect(&visitor, operation, &Ask::new(operation), 403, "forbidden").await;
+    let complaints = checker.complaints();
     assert!(complaints.len() == 2 && complaints[0].contains("claimed") && complaints[1].contains("should be 403"), "{complaints:?}");
 }

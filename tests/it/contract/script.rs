@@ -8,14 +8,14 @@ use boxoffice_tests::cluster::Cluster;
 use boxoffice_tests::http::Client;
 use serde_json::Value;
 
-use super::ask::{Ask, Talk};
+use super::ask::{Ask, Checker};
 
 /// The maximum number of ids per prefix.
 const POOL_MAX: usize = 12;
 
 /// A cluster with one node, clients with several roles, and what is known from earlier responses.
 pub struct Script<'t, 'r> {
-    pub talk: &'t mut Talk<'r>,
+    pub checker: &'t mut Checker<'r>,
     pub cluster: &'t Cluster,
     /// A client without a token.
     pub visitor: Client,
@@ -29,9 +29,9 @@ pub struct Script<'t, 'r> {
 }
 
 impl<'t, 'r> Script<'t, 'r> {
-    pub fn new(talk: &'t mut Talk<'r>, cluster: &'t Cluster) -> Self {
+    pub fn new(checker: &'t mut Checker<'r>, cluster: &'t Cluster) -> Self {
         Self {
-            talk,
+            checker,
             visitor: Client::at(&cluster.url(1)),
             buyer: cluster.client(1, Role::Customer),
             coordinator: cluster.client(1, Role::Coordinator),
@@ -46,7 +46,7 @@ impl<'t, 'r> Script<'t, 'r> {
     /// # Panics
     /// When the response is not a success.
     pub async fn call(&mut self, who: &Client, id: &str, parameters: &[(&str, &str)], body: Value) -> Value {
-        let operation = self.talk.rules.operation(id);
+        let operation = self.checker.rules.operation(id);
         let mut ask = Ask::new(operation);
         for (name, text) in parameters {
             let known = operation.parameters.iter().find(|parameter| parameter["name"] == *name);
@@ -65,14 +65,14 @@ impl<'t, 'r> Script<'t, 'r> {
             ];
             ask.headers.extend(handshake.map(|(name, value)| (name.to_owned(), value.to_owned())));
         }
-        let response = self.talk.tell(who, operation, &ask).await.expect("well-formed HTTP");
+        let response = self.checker.send_checked(who, operation, &ask).await.expect("well-formed HTTP");
         let json = response.json();
         assert!(response.is_success(), "{id}: {} {json}", response.status);
         self.keep(&json);
         self.tag = response.headers.get("etag").cloned().unwrap_or_default();
         if let Some(parameter) = operation.header("If-None-Match") {
             ask.put(parameter, &self.tag);
-            let again = self.talk.tell(who, operation, &ask).await.expect("well-formed HTTP");
+            let again = self.checker.send_checked(who, operation, &ask).await.expect("well-formed HTTP");
             assert!(matches!(again.status, 200 | 304), "{id}: {}", again.status);
         }
         json

@@ -88,12 +88,12 @@ async fn everyone_can_recompute_the_draw() {
     join_all(fans.iter().map(Fan::join)).await;
     let save = |more: &[&str]| stranger().ok(&[&["queue", "show", &queue.event, "-o", "json"], more].concat());
     let mut saved = vec![save(&[]), save(&["--terms"])];
-    let look = async || staff.get(&format!("{}/draw", queue.path())).await.expect(200);
-    let round = shop::eventually("the end of early joining", TIMEOUT, async || look().await["closing"]["beacon_round"].as_u64()).await;
+    let get_draw = async || staff.get(&format!("{}/draw", queue.path())).await.expect(200);
+    let round = shop::eventually("the end of early joining", TIMEOUT, async || get_draw().await["closing"]["beacon_round"].as_u64()).await;
     saved.extend([save(&[]), save(&["--terms"])]);
     let _ = enter_signature(&staff, &queue, invented(round)).await.problem(422, "validation_failed");
     // A minute later, the nodes fetch the signature. One of their servers invents it.
-    let draw = shop::eventually("the draw", TIMEOUT, async || Some(look().await).filter(|draw| draw["draw"].is_object())).await;
+    let draw = shop::eventually("the draw", TIMEOUT, async || Some(get_draw().await).filter(|draw| draw["draw"].is_object())).await;
     assert_eq!(draw["draw"]["beacon_value"], signature(round).value());
     fans.push(queue.person(buyer(1), "somebody who comes late").await);
     let places = join_all(fans.iter().map(placed)).await;

@@ -16,12 +16,12 @@ const LATE_US: u64 = 4_000_000_000_000_000;
 const OUTDATED: &str = "the encoding changed: run `UPDATE_SEEDS=1 cargo test --workspace --lib`";
 
 /// Decodes a command, encodes it again, and applies it to an empty ledger and to one with data.
-fn command<M: Machine>(bytes: &[u8], lived: &M) -> bool {
+fn command<M: Machine>(bytes: &[u8], populated: &M) -> bool {
     let Ok(command) = M::decode_command(bytes) else { return false };
     let written = M::encode_command(&command);
     let again = M::decode_command(&written).expect("what is written can be read");
     assert_eq!(M::encode_command(&again), written);
-    for (mut machine, at) in [(M::default(), Timestamp(1)), (lived.clone(), Timestamp(LATE_US))] {
+    for (mut machine, at) in [(M::default(), Timestamp(1)), (populated.clone(), Timestamp(LATE_US))] {
         let mut changes = Vec::new();
         let reply = M::encode_reply(&machine.apply(at, &command, &mut changes));
         M::decode_reply(&reply).expect("a reply can be read");
@@ -70,20 +70,20 @@ fn snapshot<M: Machine>(bytes: &[u8]) -> bool {
 
 /// See [`command`].
 pub fn catalog_command(bytes: &[u8]) -> bool {
-    static LIVED: OnceLock<CatalogLedger> = OnceLock::new();
-    command(bytes, LIVED.get_or_init(|| basic_ledger("catalog_snapshot")))
+    static POPULATED: OnceLock<CatalogLedger> = OnceLock::new();
+    command(bytes, POPULATED.get_or_init(|| basic_ledger("catalog_snapshot")))
 }
 
 /// See [`command`].
 pub fn seat_command(bytes: &[u8]) -> bool {
-    static LIVED: OnceLock<SeatLedger> = OnceLock::new();
-    command(bytes, LIVED.get_or_init(|| basic_ledger("seat_snapshot")))
+    static POPULATED: OnceLock<SeatLedger> = OnceLock::new();
+    command(bytes, POPULATED.get_or_init(|| basic_ledger("seat_snapshot")))
 }
 
 /// See [`command`].
 pub fn account_command(bytes: &[u8]) -> bool {
-    static LIVED: OnceLock<AccountLedger> = OnceLock::new();
-    command(bytes, LIVED.get_or_init(|| basic_ledger("account_snapshot")))
+    static POPULATED: OnceLock<AccountLedger> = OnceLock::new();
+    command(bytes, POPULATED.get_or_init(|| basic_ledger("account_snapshot")))
 }
 
 /// A reply of the catalog group.

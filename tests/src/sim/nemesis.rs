@@ -279,10 +279,10 @@ impl Nemesis {
             Fault::Power => self.bring_down(node, Crash::Power(self.rng.next())),
             Fault::PowerAll => up.into_iter().for_each(|node| self.bring_down(node, Crash::Power(self.rng.next()))),
             Fault::PowerShard => {
-                let shard = self.world.shard_mates(node);
+                let shard = self.world.shard_peers(node);
                 up.into_iter().filter(|node| shard.contains(node)).for_each(|node| self.bring_down(node, Crash::Power(self.rng.next())));
             }
-            Fault::CutShard => self.isolate(&self.world.shard_mates(node)),
+            Fault::CutShard => self.isolate(&self.world.shard_peers(node)),
             Fault::KillLeader => {
                 let how = if self.rng.per_mille(500) { Crash::Kill } else { Crash::Power(self.rng.next()) };
                 self.bring_down(self.leader().unwrap_or(node), how);

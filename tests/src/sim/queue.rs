@@ -61,7 +61,7 @@ impl People {
                     self.queue.join(world, rng, person).await;
                 }
             }
-            6 => self.queue.look(world, rng).await,
+            6 => self.queue.poll(world, rng).await,
             _ => self.enter(world, rng).await,
         }
     }
@@ -118,13 +118,13 @@ impl Queue {
         response.map(|response| response.map(drop).map_err(Failure::first))
     }
 
-    async fn look(&self, world: &World, rng: &Rng) {
+    async fn poll(&self, world: &World, rng: &Rng) {
         let Some(node) = any_holder(world, rng, self.event.slot()) else { return };
         let (cx, event) = (context(rng, Freshness::Local), self.event);
         let Some(Ok(read)) = world.ask(node, |backend| async move { backend.queue(cx, event).await }).await else { return };
         let (queue, mut seen) = (read.value, self.seen.lock());
-        let op = seen.looks.len() as u64;
-        seen.looks.push(Poll { count: queue.count, root: queue.root.0, threshold: queue.threshold, to: world.trace.now_us(), op });
+        let op = seen.polls.len() as u64;
+        seen.polls.push(Poll { count: queue.count, root: queue.root.0, threshold: queue.threshold, to: world.trace.now_us(), op });
     }
 
     /// Waits until the queue is open, lets people come back and enter, and compares what everyone saw with the public record.

@@ -142,7 +142,7 @@ impl World {
     }
 
     /// The machines in use that have the same shard as `node`, itself included.
-    pub fn shard_mates(&self, node: u64) -> Vec<u64> {
+    pub fn shard_peers(&self, node: u64) -> Vec<u64> {
         let shards = self.shards.lock();
         shards.iter().filter(|(_, shard)| shards.get(&node) == Some(shard)).map(|(mate, _)| *mate).collect()
     }
@@ -194,8 +194,8 @@ impl World {
     }
 
     /// Reads the state of a running node.
-    pub fn inspect<T>(&self, node: u64, look: impl FnOnce(&Node) -> T) -> Option<T> {
-        self.live.lock().get(&node).map(|live| look(&live.node))
+    pub fn inspect<T>(&self, node: u64, select: impl FnOnce(&Node) -> T) -> Option<T> {
+        self.live.lock().get(&node).map(|live| select(&live.node))
     }
 
     /// Calls a node as a client does. `None` when the node is down, or crashes before it responds.

@@ -2,7 +2,7 @@
 
 /// One metric of a node.
 #[derive(Clone, Debug)]
-pub struct Measure {
+pub struct Metric {
     /// Its name in base units (`_seconds`, `_bytes`), without the product's prefix.
     pub name: &'static str,
     /// A description for people.
@@ -36,7 +36,7 @@ pub struct Sample<T> {
     pub value: T,
 }
 
-impl Measure {
+impl Metric {
     /// A counter without labels.
     pub fn counter(name: &'static str, help: &'static str, value: u64) -> Self {
         Self::counters(name, help, vec![Sample { labels: Vec::new(), value }])

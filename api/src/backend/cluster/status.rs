@@ -3,7 +3,7 @@
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::backend::{BackendResult, Measure, NodeView};
+use crate::backend::{BackendResult, Metric, NodeView};
 use crate::wire::object;
 
 /// The digest of a group's state.
@@ -29,7 +29,7 @@ pub trait Diagnostics: Send + Sync + 'static {
     /// The state of this node, for operators.
     fn status(&self) -> NodeView;
     /// The measurements of this node.
-    fn measures(&self) -> Vec<Measure> {
+    fn metrics(&self) -> Vec<Metric> {
         Vec::new()
     }
     /// Whether this node should get traffic: its groups have leaders, and its search index is up to date. Otherwise returns the reason.

@@ -5,7 +5,7 @@ use boxoffice_ledger::command::OrderRecord;
 use boxoffice_ledger::ids::TicketId;
 use bytes::Bytes;
 
-use crate::backend::{BackendResult, Caller, Context, Drawing, Page, Read, TicketFilter, TicketPage, TicketView};
+use crate::backend::{BackendResult, Caller, Context, Page, Read, TicketFilter, TicketFormat, TicketPage, TicketView};
 
 /// The caller's orders and tickets.
 #[async_trait]
@@ -24,5 +24,5 @@ pub trait Tickets: Send + Sync + 'static {
     /// One ticket of the caller, with its code while it is valid for entry.
     async fn ticket(&self, cx: Context, caller: Caller, ticket: TicketId) -> BackendResult<Read<TicketView>>;
     /// One ticket of the caller as a drawing. Refused unless it is valid for entry.
-    async fn draw_ticket(&self, cx: Context, caller: Caller, ticket: TicketId, drawing: Drawing) -> BackendResult<Read<Bytes>>;
+    async fn draw_ticket(&self, cx: Context, caller: Caller, ticket: TicketId, drawing: TicketFormat) -> BackendResult<Read<Bytes>>;
 }

@@ -33,7 +33,7 @@ pub struct TicketFilter {
 
 /// The format of a drawn ticket.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Drawing {
+pub enum TicketFormat {
     /// The code alone, for a screen.
     Svg,
     /// A page, for a printer.
@@ -62,7 +62,7 @@ pub struct GateInput {
 
 /// How a ticket was identified at a gate.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Shown {
+pub enum ScanMethod {
     /// Its code, as it was read.
     Code(String),
     /// Staff found it in the door list.
@@ -72,7 +72,7 @@ pub enum Shown {
 /// A scan at an online gate.
 #[derive(Clone, Debug)]
 pub struct ScanInput {
-    pub shown: Shown,
+    pub shown: ScanMethod,
     pub gate: String,
     /// A random number from the device that identifies this scan.
     pub nonce: String,
@@ -97,7 +97,7 @@ pub struct ScanView {
 /// A scan that a gate made while it was offline.
 #[derive(Clone, Debug)]
 pub struct OfflineScan {
-    pub shown: Shown,
+    pub shown: ScanMethod,
     /// A random number from the device that identifies this scan.
     pub nonce: String,
     /// Time of the scan, by the device's clock.

@@ -64,14 +64,14 @@ async fn allocate(
         check.add_problem(format!("/areas/{at}/quantity"), "out_of_range", "must be at least 1");
     }
     check.done()?;
-    let offer = app.offers.of_event(&*app.backend, write.cx, event).await?;
+    let price_list = app.price_lists.of_event(&*app.backend, write.cx, event).await?;
     let mut check = Check::default();
-    let seats = resolve_seats(&mut check, &offer.layout, seats);
-    let areas = resolve_areas(&mut check, &offer.layout, areas);
+    let seats = resolve_seats(&mut check, &price_list.layout, seats);
+    let areas = resolve_areas(&mut check, &price_list.layout, areas);
     check.done()?;
     let input = AllocationInput { name, put_back, seats, areas };
-    let done = app.backend.allocate(write, event, input).await.map_err(|failure| from_failure(failure, Some(&offer)))?;
-    Ok(JsonResponse::written(&done, AllocationOut::new(&done.value, &offer)))
+    let done = app.backend.allocate(write, event, input).await.map_err(|failure| from_failure(failure, Some(&price_list)))?;
+    Ok(JsonResponse::written(&done, AllocationOut::new(&done.value, &price_list)))
 }
 
 async fn list(
@@ -81,8 +81,8 @@ async fn list(
     Path(event): Path<EventId>,
 ) -> JsonResult<ListOut<AllocationOut<'static>>> {
     let found = app.backend.allocations(cx, caller, event).await?;
-    let offer = app.offers.of_event(&*app.backend, cx, event).await?;
-    Ok(JsonResponse::list(&found, |allocation| AllocationOut::new(allocation, &offer)))
+    let price_list = app.price_lists.of_event(&*app.backend, cx, event).await?;
+    Ok(JsonResponse::list(&found, |allocation| AllocationOut::new(allocation, &price_list)))
 }
 
 /// Body of `POST /event/{id}/allocation`.
@@ -119,8 +119,8 @@ struct AllocatedAreaOut<'a> {
 
 impl<'a> AllocationOut<'a> {
     /// An allocation with the names of its seats and areas.
-    fn new(allocation: &'a AllocationView, offer: &'a PriceList) -> Self {
-        let layout = &*offer.layout;
+    fn new(allocation: &'a AllocationView, price_list: &'a PriceList) -> Self {
+        let layout = &*price_list.layout;
         let area = |index: u16| layout.plan().areas.get(usize::from(index)).map(|area| area.name.as_str());
         Self {
             object: "allocation",

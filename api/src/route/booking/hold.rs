@@ -110,8 +110,8 @@ async fn create(
     let shape = shape(&body, if body.in_person { HOLD_ITEMS_MAX as usize } else { app.config.seats_per_hold_max })?;
     let sale_round = body.sale_round.as_deref().map(sale_round).transpose()?;
     let promo = body.promo.as_deref().map(|text| promo(&app, from, text)).transpose()?;
-    let offer = app.offers.of_event(&*app.backend, write.cx, event).await?;
-    let (choice, expect_total) = choice(&body, shape, &offer)?;
+    let price_list = app.price_lists.of_event(&*app.backend, write.cx, event).await?;
+    let (choice, expect_total) = choice(&body, shape, &price_list)?;
     let has_entered = pass.read(&app, event) == Some(Pass::Session(write.caller.user));
     let input = HoldInput { choice, expect_total, promo, sale_round, has_entered, is_in_person: body.in_person };
     let done = app.backend.hold(WriteContext { cx: buyer_context(&app, write.cx), ..write }, event, input).await.map_err(|failure| {
@@ -120,13 +120,14 @@ async fn create(
         }
         match failure {
             // Alternatives have a price.
-            Failure::Rejected(Rejection::SeatsUnavailable { .. }, _) | Failure::Replayed(_) => {
-                from_failure(failure, Some(&PriceList { prices: app.backend.current_prices(event).into(), ..PriceList::clone(&offer) }))
-            }
-            _ => from_failure(failure, Some(&offer)),
+            Failure::Rejected(Rejection::SeatsUnavailable { .. }, _) | Failure::Replayed(_) => from_failure(
+                failure,
+                Some(&PriceList { prices: app.backend.current_prices(event).into(), ..PriceList::clone(&price_list) }),
+            ),
+            _ => from_failure(failure, Some(&price_list)),
         }
     })?;
-    let hold = HoldOut::new(&done.value, Some(&offer), Some(event)).at(done.revision);
+    let hold = HoldOut::new(&done.value, Some(&price_list), Some(event)).at(done.revision);
     Ok(JsonResponse::written(&done, hold).created(format!("/event/{event}/hold/{}", done.value.hold)))
 }
 
@@ -142,8 +143,8 @@ async fn show(
     Path((event, hold)): Path<(EventId, HoldId)>,
 ) -> JsonResult<HoldOut<'static>> {
     let read = app.backend.get_hold(cx, caller, event, hold).await?;
-    let offer = app.offers.of_event(&*app.backend, cx, event).await?;
-    Ok(JsonResponse::read(&read, HoldOut::new(&read.value.hold, Some(&offer), Some(event)).paying(read.value.payment.as_ref())))
+    let price_list = app.price_lists.of_event(&*app.backend, cx, event).await?;
+    Ok(JsonResponse::read(&read, HoldOut::new(&read.value.hold, Some(&price_list), Some(event)).paying(read.value.payment.as_ref())))
 }
 
 async fn set_types(
@@ -152,9 +153,9 @@ async fn set_types(
     Path((event, hold)): Path<(EventId, HoldId)>,
     Json(body): Json<TypesBody>,
 ) -> JsonResult<HoldOut<'static>> {
-    let offer = app.offers.of_event(&*app.backend, write.cx, event).await?;
+    let price_list = app.price_lists.of_event(&*app.backend, write.cx, event).await?;
     let done = app.backend.set_ticket_types(write, event, hold, body.ticket_types).await?;
-    Ok(JsonResponse::written(&done, HoldOut::new(&done.value, Some(&offer), Some(event)).at(done.revision)))
+    Ok(JsonResponse::written(&done, HoldOut::new(&done.value, Some(&price_list), Some(event)).at(done.revision)))
 }
 
 async fn release(State(app): State<App>, write: WriteContext, Path((event, hold)): Path<(EventId, HoldId)>) -> HttpResult<NoContent> {
@@ -163,8 +164,8 @@ async fn release(State(app): State<App>, write: WriteContext, Path((event, hold)
 
 async fn extend(State(app): State<App>, write: WriteContext, Path((event, hold)): Path<(EventId, HoldId)>) -> JsonResult<HoldOut<'static>> {
     let done = app.backend.extend_hold(write, event, hold).await?;
-    let offer = app.offers.of_event(&*app.backend, write.cx, event).await.ok();
-    Ok(JsonResponse::written(&done, HoldOut::new(&done.value, offer.as_deref(), Some(event)).at(done.revision)))
+    let price_list = app.price_lists.of_event(&*app.backend, write.cx, event).await.ok();
+    Ok(JsonResponse::written(&done, HoldOut::new(&done.value, price_list.as_deref(), Some(event)).at(done.revision)))
 }
 
 /// A promo code in its normal form. A malformed code is refused like an unknown one.
@@ -217,9 +218,9 @@ fn shape(body: &HoldBody, most: usize) -> HttpResult<Shape<'_>> {
     Ok(shape)
 }
 
-fn choice(body: &HoldBody, shape: Shape<'_>, offer: &PriceList) -> HttpResult<(Choice, Option<u64>)> {
+fn choice(body: &HoldBody, shape: Shape<'_>, price_list: &PriceList) -> HttpResult<(Choice, Option<u64>)> {
     let mut check = Check::default();
-    let layout = &*offer.layout;
+    let layout = &*price_list.layout;
     let choice = match shape {
         Shape::Best(best) => Choice::Best {
             quantity: best.quantity,
@@ -234,9 +235,13 @@ fn choice(body: &HoldBody, shape: Shape<'_>, offer: &PriceList) -> HttpResult<(C
         },
     };
     if let Some(currency) = body.expect_total.as_ref().and_then(|total| total.currency.as_deref())
-        && currency != offer.currency.code()
+        && currency != price_list.currency.code()
     {
-        check.add_problem("/expect_total/currency", "mixed_currency", format!("must be {}, the event's currency", offer.currency.code()));
+        check.add_problem(
+            "/expect_total/currency",
+            "mixed_currency",
+            format!("must be {}, the event's currency", price_list.currency.code()),
+        );
     }
     check.done()?;
     Ok((choice, body.expect_total.as_ref().map(|total| total.amount)))
@@ -389,8 +394,8 @@ struct HeldTicketOut {
 
 impl<'a> HoldOut<'a> {
     /// A hold with the names of its seats.
-    pub fn new(hold: &HoldInfo, offer: Option<&'a PriceList>, event: Option<EventId>) -> Self {
-        let layout = offer.map(|offer| &*offer.layout);
+    pub fn new(hold: &HoldInfo, price_list: Option<&'a PriceList>, event: Option<EventId>) -> Self {
+        let layout = price_list.map(|price_list| &*price_list.layout);
         let areas = hold.areas.iter().map(|&(area, quantity)| AreaOut {
             index: area.0,
             area: layout.and_then(|layout| layout.plan().areas.get(usize::from(area.0))).map(|area| area.name.as_str()),

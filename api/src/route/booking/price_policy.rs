@@ -100,7 +100,7 @@ async fn preview(
     let sales = sales(&mut check, &body);
     check.done()?;
     let found = app.backend.managed_event(cx, caller, event).await?;
-    let (terms, layout) = (&found.value.event.terms, app.offers.layout(&*app.backend, cx, found.value.event.plan).await?);
+    let (terms, layout) = (&found.value.event.terms, app.price_lists.layout(&*app.backend, cx, found.value.event.plan).await?);
     let level = level(&body.level, layout.plan().levels.iter().map(|level| &level.name))?;
     let at = usize::from(level.0);
     let (current, price, capacity) = if found.value.sale.is_some() {

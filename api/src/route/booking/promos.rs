@@ -77,12 +77,12 @@ async fn create(
     Json(body): Json<PromoBody>,
 ) -> JsonResult<PromoOut<'static>> {
     let (code, terms) = terms(&body)?;
-    let offer = app.offers.of_event(&*app.backend, write.cx, event).await?;
+    let price_list = app.price_lists.of_event(&*app.backend, write.cx, event).await?;
     let mut check = Check::default();
     let amounts = [("/amount", &body.amount), ("/budget", &body.budget)]
-        .map(|(pointer, amount)| currency(&mut check, offer.currency, pointer, amount));
+        .map(|(pointer, amount)| currency(&mut check, price_list.currency, pointer, amount));
     check.done()?;
-    let currency = amounts.contains(&true).then_some(offer.currency);
+    let currency = amounts.contains(&true).then_some(price_list.currency);
     let action = PromoAction::Create { code, terms, currency };
     let done = app.backend.put_promo(write, event, action).await?;
     let code: String = form_urlencoded::byte_serialize(done.value.code.as_bytes()).collect();

@@ -104,11 +104,12 @@ async fn block(
         check.add_problem("/seats", "out_of_range", format!("must contain 1 to {BLOCK_SEATS_MAX} seats"));
     }
     check.done()?;
-    let offer = app.offers.of_event(&*app.backend, write.cx, event).await?;
+    let price_list = app.price_lists.of_event(&*app.backend, write.cx, event).await?;
     let mut check = Check::default();
-    let seats = resolve_seats(&mut check, &offer.layout, &body.seats);
+    let seats = resolve_seats(&mut check, &price_list.layout, &body.seats);
     check.done()?;
-    let done = app.backend.block_seats(write, event, seats, action, reason).await.map_err(|failure| from_failure(failure, Some(&offer)))?;
+    let done =
+        app.backend.block_seats(write, event, seats, action, reason).await.map_err(|failure| from_failure(failure, Some(&price_list)))?;
     Ok(JsonResponse::written(&done, BlockOut::new(event, body.action, body.seats.len(), &done.value, done.revision)))
 }
 
@@ -118,7 +119,7 @@ async fn set_capacity(
     Path(event): Path<EventId>,
     Json(body): Json<CapacityBody>,
 ) -> HttpResult<NoContent> {
-    let layout = &app.offers.of_event(&*app.backend, write.cx, event).await?.layout;
+    let layout = &app.price_lists.of_event(&*app.backend, write.cx, event).await?.layout;
     let only = (layout.plan().areas.len() == 1).then_some(AreaIndex(0));
     let area = body.area.as_ref().map_or(only, |area| resolve_area(layout, area));
     let area = area.ok_or_else(|| HttpProblem::field("/area", "no_such_area", "must name a standing area of the event"))?;

@@ -72,7 +72,7 @@ async fn map(
     }
     let render = async |cx| {
         let found = app.backend.seat_map(cx, event).await?;
-        let layout = app.offers.layout_of(found.value.layout, &found.value.plan);
+        let layout = app.price_lists.layout_of(found.value.layout, &found.value.plan);
         let body = serde_json::to_vec(&out(&found.value, &layout, None)).unwrap_or_default();
         Ok(Rendered {
             body,
@@ -96,7 +96,7 @@ async fn map_with_list(app: &AppState, cx: Context, event: EventId, query: &Seat
             app.backend.seat_map_as_of(cx, event, revision).await?
         }
     };
-    let layout = app.offers.layout_of(found.value.layout, &found.value.plan);
+    let layout = app.price_lists.layout_of(found.value.layout, &found.value.plan);
     let list = list_seats(query, paging, &found.value, &layout)?;
     let next = list.next_cursor().map(str::to_owned);
     let response = JsonResponse::read(&found, out(&found.value, &layout, Some(list)));

@@ -80,7 +80,7 @@ async fn join(
     };
     let input = WaitlistInput { quantity, max_price, person, mailbox };
     let done = app.backend.join_waitlist(WriteContext { cx: buyer_context(&app, cx), ..write }, event, input).await?;
-    let names = app.offers.of_event(&*app.backend, write.cx, event).await.ok();
+    let names = app.price_lists.of_event(&*app.backend, write.cx, event).await.ok();
     Ok(JsonResponse::written(&done, WaitlistEntryOut::new(event, &done.value, names.as_deref())))
 }
 
@@ -106,7 +106,7 @@ async fn show(
     Path(event): Path<EventId>,
 ) -> JsonResult<WaitlistEntryOut<'static>> {
     let read = app.backend.waitlist_entry(cx, caller, event).await?;
-    let names = app.offers.of_event(&*app.backend, cx, event).await?;
+    let names = app.price_lists.of_event(&*app.backend, cx, event).await?;
     Ok(JsonResponse::read(&read, WaitlistEntryOut::new(event, &read.value, Some(&names))))
 }
 
@@ -118,7 +118,7 @@ async fn list(State(app): State<App>, cx: Context, caller: Caller) -> JsonResult
     let found = app.backend.waitlists(cx, caller).await?;
     let mut names = Vec::with_capacity(found.len());
     for (event, _) in &found {
-        names.push(app.offers.of_event(&*app.backend, cx, *event).await?);
+        names.push(app.price_lists.of_event(&*app.backend, cx, *event).await?);
     }
     let entries = found.iter().zip(&names).map(|((event, entry), names)| WaitlistEntryOut::new(*event, entry, Some(names)));
     Ok(JsonResponse::new(json::list(entries.collect(), None)))

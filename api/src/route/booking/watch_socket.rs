@@ -26,7 +26,7 @@ const MESSAGE_BYTES_MAX: usize = 4096;
 const TIMEOUT: Duration = Duration::from_secs(10);
 const PING_EVERY: Duration = Duration::from_secs(20);
 /// The connection ends when nothing arrives for this long.
-const SILENCE: Duration = Duration::from_secs(60);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 /// Most subscribe messages on one socket per minute.
 const SUBSCRIBE_MAX: u32 = 30;
 const BYE: &str = "{\"type\":\"bye\",\"reason\":\"draining\",\"reconnect_ms\":[500,5000]}";
@@ -132,7 +132,7 @@ impl Reader {
                     }
                 }
                 _ = ping.tick() => {
-                    if heard.elapsed() > SILENCE {
+                    if heard.elapsed() > IDLE_TIMEOUT {
                         return Err(End::Gone);
                     }
                     self.send(Message::Ping(bytes::Bytes::new())).await?;

@@ -41,9 +41,9 @@ const HEARTBEAT: Duration = Duration::from_secs(15);
 /// How often a stream looks for changes if some are in other shards, which do not announce them.
 const POLL_EVERY: Duration = Duration::from_millis(200);
 /// Longest duration of a stream. The client then reconnects and resumes where it was.
-const STAY_MAX: Duration = Duration::from_secs(15 * 60);
+const STREAM_DURATION_MAX: Duration = Duration::from_secs(15 * 60);
 /// Deadline of one read of the journal.
-const LOOK_MAX: Duration = Duration::from_secs(5);
+const READ_TIMEOUT: Duration = Duration::from_secs(5);
 
 pub fn routes(routes: &mut Routes) {
     let events: SchemaOf = |_| json!({"type": "string", "description": "The changes as server-sent events. `Last-Event-ID` resumes them."});
@@ -112,7 +112,7 @@ async fn follow(
         return Ok(response);
     }
     let (permit, drained) = (app.limits.socket(from)?, app.hub.drained());
-    let (until, after) = (Instant::now() + STAY_MAX, After::Places(page.next.clone()));
+    let (until, after) = (Instant::now() + STREAM_DURATION_MAX, After::Places(page.next.clone()));
     let reader = Reader { app, caller, headers, filter, limit, form, after, page: Some(page), news, until, drained, _permit: permit };
     Ok(with_media_type(form.media(), Body::from_stream(stream::unfold(reader, Reader::next))))
 }
@@ -214,7 +214,7 @@ impl Reader {
         while Instant::now() < self.until && !self.drained.is_set() {
             let page = match self.page.take() {
                 Some(page) => page,
-                None => self.look().await?,
+                None => self.next_page().await?,
             };
             self.after = After::Places(page.next.clone());
             if !page.items.is_empty() {
@@ -227,10 +227,10 @@ impl Reader {
                 return Some((Ok(Bytes::from_static(self.form.pause())), self));
             }
             let are_here = page.next.iter().all(|place| self.app.backend.holds(Owner::Group(place.group)));
-            let next_look = if are_here { heartbeat } else { Instant::now() + POLL_EVERY };
+            let next_poll = if are_here { heartbeat } else { Instant::now() + POLL_EVERY };
             tokio::select! {
                 news = self.news.changed(), if are_here => news.ok()?,
-                () = tokio::time::sleep_until(next_look.into()) => {}
+                () = tokio::time::sleep_until(next_poll.into()) => {}
                 () = self.drained.wait() => return None,
             }
         }
@@ -238,9 +238,9 @@ impl Reader {
     }
 
     /// Reads the next page. `None` ends the stream; the client learns the reason when it reconnects.
-    async fn look(&self) -> Option<ChangePage> {
+    async fn next_page(&self) -> Option<ChangePage> {
         let cx = Context {
-            deadline: Instant::now() + LOOK_MAX,
+            deadline: Instant::now() + READ_TIMEOUT,
             freshness: Freshness::Local,
             from: None,
             request: RequestTag::NONE,

@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::json;
 
-use crate::backend::{Caller, Measure, NodeView};
+use crate::backend::{Caller, Metric, NodeView};
 use crate::endpoint::extract::ClientAddress;
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, with_media_type};
 use crate::endpoint::{NO_SCOPE, OPERATE, OPERATOR, OPTIONAL, PUBLIC, Routes};
@@ -65,9 +65,9 @@ async fn metrics(State(app): State<App>, caller: Option<Caller>, ClientAddress(f
     if !is_reader && caller.ok_or_else(HttpProblem::unauthenticated)?.role < Role::Operator {
         return Err(HttpProblem::new(Code::Forbidden, "Metrics require the role operator."));
     }
-    let mut measures = app.backend.measures();
-    measures.push(Measure::gauge("live_sockets", "Open live sockets and streams", app.limits.sockets_open() as f64));
-    let text = app.metrics.text(measures).map_err(|_| HttpProblem::new(Code::Internal, "The metrics could not be encoded."))?;
+    let mut node_metrics = app.backend.metrics();
+    node_metrics.push(Metric::gauge("live_sockets", "Open live sockets and streams", app.limits.sockets_open() as f64));
+    let text = app.metrics.text(node_metrics).map_err(|_| HttpProblem::new(Code::Internal, "The metrics could not be encoded."))?;
     Ok(with_media_type(crate::metrics::CONTENT_TYPE, text))
 }
 

@@ -85,16 +85,16 @@ async fn pay(
     Path((event, hold)): Path<(EventId, HoldId)>,
     Json(body): Json<PayBody>,
 ) -> HttpResult<OneOf<OrderOut, HoldOut<'static>>> {
-    let offer = app.offers.cached(event);
+    let price_list = app.price_lists.cached(event);
     let paid = match body.in_person_sale()? {
         Some(sale) => app.backend.sell_in_person(write, event, hold, sale).await,
         None => app.backend.pay(write, event, hold, body.payment_method.unwrap_or_default()).await,
     };
-    let done = paid.map_err(|failure| not_paid(failure, offer.as_deref()))?;
+    let done = paid.map_err(|failure| not_paid(failure, price_list.as_deref()))?;
     match (&done.value, OrderOut::paid(&done.value, event, done.revision)) {
         (_, Some(order)) => Ok(OneOf::First(JsonResponse::written(&done, order))),
         (Payment::Pending(view), None) => {
-            let out = HoldOut::new(&view.hold, offer.as_deref(), Some(event)).paying(view.payment.as_ref()).at(done.revision);
+            let out = HoldOut::new(&view.hold, price_list.as_deref(), Some(event)).paying(view.payment.as_ref()).at(done.revision);
             let response = JsonResponse::written(&done, out).status(StatusCode::ACCEPTED);
             Ok(OneOf::Second(response.location(format!("/event/{event}/hold/{}", view.hold.hold))))
         }
@@ -103,10 +103,10 @@ async fn pay(
 }
 
 /// The problem for a failed payment. A declined one shows the hold, which can be paid in another way.
-fn not_paid(failure: Failure, offer: Option<&PriceList>) -> HttpProblem {
-    let problem = from_failure(failure.clone(), offer);
+fn not_paid(failure: Failure, price_list: Option<&PriceList>) -> HttpProblem {
+    let problem = from_failure(failure.clone(), price_list);
     let Failure::Declined { hold, .. } = failure.first() else { return problem };
-    problem.with("hold", json!(HoldOut::new(&hold, offer, None)))
+    problem.with("hold", json!(HoldOut::new(&hold, price_list, None)))
 }
 
 async fn provider(State(app): State<App>) -> JsonResponse<ProviderOut> {

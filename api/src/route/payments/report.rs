@@ -35,7 +35,7 @@ async fn show(
 ) -> JsonResult<SalesReportOut<'static>> {
     let read = app.backend.report(cx, caller, event).await?;
     let (view, report) = &read.value;
-    let (terms, layout) = (&view.event.terms, app.offers.layout(&*app.backend, cx, view.event.plan).await?);
+    let (terms, layout) = (&view.event.terms, app.price_lists.layout(&*app.backend, cx, view.event.plan).await?);
     let people = app.backend.people(cx, report.by_seller.keys().map(|(_, seller, _)| *seller).collect()).await?;
     let by_seller = report.by_seller.iter().map(|(&(day, seller, tender), &takings)| SellerLine {
         day: day.to_string(),

@@ -181,12 +181,12 @@ struct CookiePlace {
 }
 
 /// What the page without scripts shows, as HTML, and after how many seconds it reloads itself.
-type Shown = (String, Option<u64>);
+type PlainPage = (String, Option<u64>);
 
 async fn show_plain(State(app): State<App>, cx: Context, Path(event): Path<EventId>, uri: Uri, request: HeaderMap) -> HttpResult {
     let known = cookie(&request, COOKIE).and_then(|text| place_in(&app, event, text));
     let mut place = known.filter(|_| uri.query() != Some("join"));
-    let shown = look(&app, cx, event, place.as_mut()).await;
+    let shown = plain_view(&app, cx, event, place.as_mut()).await;
     let mut response = page_response(&app, cx, event, shown).await?;
     if let Some(place) = place.filter(|place| Some(*place) != known) {
         set_cookie(&app, &mut response, event, place);
@@ -217,7 +217,7 @@ async fn join(
     let proof = QueuePassBody { email: Some(email), code: Some(code).filter(|code| !code.is_empty()), work: None, partner: None };
     let shown = match add(&app, cx, from, event, &proof).await {
         Ok(Some(mut place)) => {
-            let shown = look(&app, cx, event, Some(&mut place)).await;
+            let shown = plain_view(&app, cx, event, Some(&mut place)).await;
             let mut response = page_response(&app, cx, event, shown).await?;
             set_cookie(&app, &mut response, event, place);
             return Ok(response);
@@ -273,7 +273,7 @@ fn place_in(app: &AppState, event: EventId, text: &str) -> Option<CookiePlace> {
 }
 
 /// The page around its content.
-async fn page_response(app: &AppState, cx: Context, event: EventId, shown: Result<Shown, HttpProblem>) -> HttpResult {
+async fn page_response(app: &AppState, cx: Context, event: EventId, shown: Result<PlainPage, HttpProblem>) -> HttpResult {
     let (content, reload_s) = match shown {
         // A browser does not repeat a failed request by itself, but it reloads a page.
         Err(problem) if problem.code != Code::NotFound => (format!("<p>{}</p>", escaped(&problem.detail)), Some(RELOAD_S.0)),
@@ -290,7 +290,7 @@ async fn page_response(app: &AppState, cx: Context, event: EventId, shown: Resul
 }
 
 /// What a person sees who has this place, or none. After a restore, it updates the place.
-async fn look(app: &AppState, cx: Context, event: EventId, place: Option<&mut CookiePlace>) -> HttpResult<Shown> {
+async fn plain_view(app: &AppState, cx: Context, event: EventId, place: Option<&mut CookiePlace>) -> HttpResult<PlainPage> {
     let queue = app.backend.queue(cx, event).await?.value;
     let Some(place) = place else {
         let text = "<h2>Join the queue</h2><p>Without JavaScript, you can join with your e-mail address and keep your place.</p>";
@@ -325,7 +325,7 @@ fn is_over(queue: &QueueView) -> bool {
 }
 
 /// What the page says, as HTML, and how many seconds the person has to wait; `None` once the sale is over.
-fn status_text(queue: &QueueView, position: Option<u64>) -> Shown {
+fn status_text(queue: &QueueView, position: Option<u64>) -> PlainPage {
     if is_over(queue) {
         return ("<h2>Sales have ended</h2>".into(), None);
     }

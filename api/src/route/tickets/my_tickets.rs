@@ -11,7 +11,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use crate::backend::{Caller, Drawing, TicketFilter, TicketKey, TicketView, When, WriteContext};
+use crate::backend::{Caller, TicketFilter, TicketFormat, TicketKey, TicketView, When, WriteContext};
 use crate::endpoint::extract::{Linearizable, Paging, Path, PathParam, Query};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent, with_media_type};
 use crate::endpoint::schemas::SchemaOf;
@@ -102,7 +102,7 @@ fn filter(query: &TicketQuery) -> HttpResult<TicketFilter> {
 }
 
 /// The id of a ticket in a path, with the drawing that its extension selects.
-struct TicketFile(TicketId, Option<Drawing>);
+struct TicketFile(TicketId, Option<TicketFormat>);
 
 impl PathParam for TicketFile {
     const OBJECT: &str = "ticket";
@@ -110,8 +110,8 @@ impl PathParam for TicketFile {
     fn parse(text: &str) -> Option<Self> {
         let (id, drawing) = match text.split_once('.') {
             None => (text, None),
-            Some((id, "svg")) => (id, Some(Drawing::Svg)),
-            Some((id, "pdf")) => (id, Some(Drawing::Pdf)),
+            Some((id, "svg")) => (id, Some(TicketFormat::Svg)),
+            Some((id, "pdf")) => (id, Some(TicketFormat::Pdf)),
             Some(_) => return None,
         };
         Some(Self(id.parse().ok()?, drawing))
@@ -135,8 +135,8 @@ async fn show(
     };
     let found = app.backend.draw_ticket(cx, caller, ticket, drawing).await?;
     let (kind, ending) = match drawing {
-        Drawing::Svg => ("image/svg+xml", "svg"),
-        Drawing::Pdf => ("application/pdf", "pdf"),
+        TicketFormat::Svg => ("image/svg+xml", "svg"),
+        TicketFormat::Pdf => ("application/pdf", "pdf"),
     };
     let mut response = with_media_type(kind, found.value);
     let headers = response.headers_mut();

@@ -11,7 +11,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use crate::backend::{Caller, Context, OfflineScan, ScanInput, ScanReport, ScanView, Shown, Uploaded, WriteContext};
+use crate::backend::{Caller, Context, OfflineScan, ScanInput, ScanMethod, ScanReport, ScanView, Uploaded, WriteContext};
 use crate::endpoint::extract::{Json, Linearizable, Paging, Path, number};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{COORDINATOR, EVENTS, GATE, Routes, SCAN};
@@ -86,12 +86,12 @@ async fn scan(State(app): State<App>, cx: Context, caller: Caller, Json(body): J
 }
 
 /// `pointer` is that of the scan.
-fn shown(check: &mut Check, pointer: &str, code: Option<String>, ticket: Option<&str>) -> Shown {
+fn shown(check: &mut Check, pointer: &str, code: Option<String>, ticket: Option<&str>) -> ScanMethod {
     if code.is_some() == ticket.is_some() {
         check.add_problem(format!("{pointer}/code"), "missing", "exactly one of code and ticket is required");
     }
     let ticket = ticket.and_then(|text| check.id(&format!("{pointer}/ticket"), text));
-    ticket.map_or_else(|| Shown::Code(code.unwrap_or_default()), Shown::Ticket)
+    ticket.map_or_else(|| ScanMethod::Code(code.unwrap_or_default()), ScanMethod::Ticket)
 }
 
 fn direction(check: &mut Check, pointer: &str, name: Option<&str>) -> Direction {

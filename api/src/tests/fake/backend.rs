@@ -294,7 +294,7 @@ impl Tickets for Fake {
         self.read(cx, TicketView { code: Some("CODE".into()), ..found })
     }
 
-    async fn draw_ticket(&self, cx: Context, caller: Caller, ticket: TicketId, drawing: Drawing) -> BackendResult<Read<Bytes>> {
+    async fn draw_ticket(&self, cx: Context, caller: Caller, ticket: TicketId, drawing: TicketFormat) -> BackendResult<Read<Bytes>> {
         self.enter(&format!("draw_ticket {drawing:?}"))?;
         let found = self.tickets_of(caller.user).into_iter().find(|view| view.ticket.id == ticket);
         found.ok_or(Failure::NotFound("ticket"))?;

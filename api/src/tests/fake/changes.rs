@@ -46,7 +46,7 @@ impl Fake {
             disabled_at: None,
             version: 1,
             set_at: Timestamp(0),
-            untold: None,
+            unnotified: None,
         };
         WebhookView { webhook: Arc::new(webhook), failing_since: None, secret: secret.map(Into::into) }
     }

@@ -21,7 +21,7 @@ impl Gates for Fake {
 
     async fn scan(&self, _: Context, caller: Caller, scan: ScanInput) -> BackendResult<Written<ScanView>> {
         self.enter(&format!("scan {} {} {:?}", scan.gate, scan.nonce, scan.direction))?;
-        let code = if let Shown::Code(code) = &scan.shown { code.as_str() } else { "" };
+        let code = if let ScanMethod::Code(code) = &scan.shown { code.as_str() } else { "" };
         match code {
             "FORGED" => Err(Failure::NotAdmitted(ScanReason::BadCode)),
             "USED" => {
@@ -52,7 +52,7 @@ impl Gates for Fake {
     ) -> BackendResult<Written<Vec<Uploaded>>> {
         self.enter(&format!("upload_scans {gate} {}", scans.len()))?;
         self.known(event)?;
-        let conflict = |scan: &OfflineScan| (scan.shown == Shown::Code("FORGED".into())).then_some(ScanReason::BadCode);
+        let conflict = |scan: &OfflineScan| (scan.shown == ScanMethod::Code("FORGED".into())).then_some(ScanReason::BadCode);
         self.written(scans.iter().map(|scan| Uploaded { ticket: None, conflict: conflict(scan).map(Named) }).collect())
     }
 

@@ -56,8 +56,8 @@ async fn the_server_waits_until_every_socket_is_closed() {
     let (mut unsubscribed, _) = connect_async(format!("ws://{}/event/{}/seat/live", server.address, event_id())).await.unwrap();
     let slow_socket = server.app.api.state().hub.drained();
     server.stop.take().unwrap().send(()).unwrap();
-    let told = timeout(SOON, unsubscribed.next()).await.unwrap().unwrap().unwrap();
-    assert!(told.to_text().unwrap().contains("\"bye\""), "{told}");
+    let received = timeout(SOON, unsubscribed.next()).await.unwrap().unwrap().unwrap();
+    assert!(received.to_text().unwrap().contains("\"bye\""), "{received}");
     assert!(timeout(MOMENT, &mut server.done).await.is_err(), "a socket is still open");
     drop(slow_socket);
     timeout(SOON, server.done).await.unwrap().unwrap();

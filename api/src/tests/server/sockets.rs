@@ -187,8 +187,8 @@ async fn price_changes_are_in_deltas_and_snapshots() {
     let cause = PriceCause::TierExhausted { tier: 1, taken: 10 };
     let change = PriceChange { version: 1, at: Timestamp(5), from: 12_500, to: 13_000, cause };
     server.app.fake.publish(101, &[Change::Price { event: event_id(), level: LevelIndex(0), change: change.into() }]);
-    let told = json!([{"level": 0, "amount": 13_000, "from": 12_500, "version": 1, "cause": "tier_exhausted"}]);
-    let delta = json!({"type": "delta", "prev": 100, "rev": 101, "set": [], "currency": "EUR", "prices": told});
+    let received = json!([{"level": 0, "amount": 13_000, "from": 12_500, "version": 1, "cause": "tier_exhausted"}]);
+    let delta = json!({"type": "delta", "prev": 100, "rev": 101, "set": [], "currency": "EUR", "prices": received});
     assert_eq!(socket.next().await.unwrap(), delta);
     let mut late = server.socket().await;
     late.say(json!({"type": "subscribe"})).await;
@@ -197,7 +197,7 @@ async fn price_changes_are_in_deltas_and_snapshots() {
     let mut back = server.socket().await;
     back.rev = 100;
     back.say(json!({"type": "subscribe", "since": 100})).await;
-    assert_eq!(back.next().await.unwrap()["prices"], told);
+    assert_eq!(back.next().await.unwrap()["prices"], received);
 }
 
 #[tokio::test]
@@ -320,8 +320,8 @@ async fn a_node_that_shuts_down_tells_its_clients() {
     stream.write_all(format!("GET /event/{}/seat/stream HTTP/1.1\r\nhost: x\r\n\r\n", event_id()).as_bytes()).await.unwrap();
     read_until(&mut stream, "}}\n\n").await;
     server.stop.take().unwrap().send(()).unwrap();
-    let told = read_until(&mut stream, "").await;
-    assert!(told.contains("event: bye\n") && told.contains("retry: "), "{told}");
+    let received = read_until(&mut stream, "").await;
+    assert!(received.contains("event: bye\n") && received.contains("retry: "), "{received}");
     let bye = socket.next().await.unwrap();
     assert_eq!((&bye["type"], &bye["reason"]), (&json!("bye"), &json!("draining")));
     assert_eq!(socket.next().await, Err(1012));

@@ -29,7 +29,7 @@ pub struct JoinList<'a> {
     people: &'a People,
     early: u64,
     /// By number: the person who was told it.
-    told: Vec<u32>,
+    assigned: Vec<u32>,
     /// Ids at numbers that nobody was told: of people who got no response, or who are in the list twice.
     others: BTreeMap<u64, PersonId>,
     tree: Tree,
@@ -41,13 +41,13 @@ impl<'a> JoinList<'a> {
     /// A list of `count` people, of whom `early` take part in the draw.
     pub fn new(people: &'a People, early: u64, count: u64) -> Self {
         let mut joins = Check::new("joins", "everyone who joined is in the join list, at the number they were told, and nobody else is");
-        let mut told = vec![NOBODY; usize::try_from(count).unwrap_or(0)];
+        let mut assigned = vec![NOBODY; usize::try_from(count).unwrap_or(0)];
         for person in 0..people.count() {
             let Some(place) = people.place(person) else { continue };
             joins.expect(place.is_early == (u64::from(place.number) < early), || {
                 format!("person {person} at {} was told the wrong side of the draw", place.number)
             });
-            match told.get_mut(place.number as usize) {
+            match assigned.get_mut(place.number as usize) {
                 Some(slot) if *slot == NOBODY => *slot = person,
                 Some(other) => joins.expect(false, || format!("persons {other} and {person} were both told number {}", place.number)),
                 None => joins.expect(false, || format!("person {person} was told number {}, but the list has {count}", place.number)),
@@ -55,14 +55,14 @@ impl<'a> JoinList<'a> {
         }
         let tree = Tree::default();
         let early_root = (early == 0).then(|| tree.root());
-        Self { people, early, told, others: BTreeMap::new(), tree, early_root, joins }
+        Self { people, early, assigned, others: BTreeMap::new(), tree, early_root, joins }
     }
 
     /// Takes the next ids of the list.
     pub fn take(&mut self, ids: &[PersonId]) {
         for &id in ids {
             let number = self.tree.count();
-            match self.told.get(number as usize) {
+            match self.assigned.get(number as usize) {
                 Some(&person) if person != NOBODY => {
                     let is_there = self.people.id(person) == id;
                     self.joins.expect(is_there, || format!("person {person} was told number {number}, but {id} is there"));
@@ -78,7 +78,7 @@ impl<'a> JoinList<'a> {
 
     /// The id at a number.
     fn id(&self, number: u64) -> Option<PersonId> {
-        match self.told.get(usize::try_from(number).ok()?) {
+        match self.assigned.get(usize::try_from(number).ok()?) {
             Some(&person) if person != NOBODY => Some(self.people.id(person)),
             _ => self.others.get(&number).copied(),
         }
@@ -89,7 +89,8 @@ impl<'a> JoinList<'a> {
     pub fn finish(&self, draw: &Draw, promised: Hash, root: Hash) -> [Check; 2] {
         let mut joins = self.joins.clone();
         let count = self.tree.count();
-        joins.expect(count == self.told.len() as u64, || format!("the list has {count} ids, but {} people joined", self.told.len()));
+        joins
+            .expect(count == self.assigned.len() as u64, || format!("the list has {count} ids, but {} people joined", self.assigned.len()));
         joins.expect(self.tree.root() == root, || "the published root is not that of the list".into());
         // Who the others are. Usually there are none.
         let unknown: BTreeSet<PersonId> = self.others.values().copied().collect();
@@ -102,15 +103,15 @@ impl<'a> JoinList<'a> {
         }
 
         let mut drawn = Check::new("draw", "the draw has the promised secret, the list of all who joined early, and their number");
-        let told_early = self.told.iter().take(self.early as usize).filter(|person| **person != NOBODY).count() as u64;
-        let is_told_early = |person: &u32| self.people.place(*person).is_some_and(|place| u64::from(place.number) < self.early);
+        let assigned_early = self.assigned.iter().take(self.early as usize).filter(|person| **person != NOBODY).count() as u64;
+        let is_assigned_early = |person: &u32| self.people.place(*person).is_some_and(|place| u64::from(place.number) < self.early);
         let early_others: BTreeSet<&PersonId> = self.others.range(..self.early).map(|(_, id)| id).collect();
-        let untold = early_others.into_iter().filter(|id| !known.get(*id).is_some_and(is_told_early)).count() as u64;
+        let unassigned = early_others.into_iter().filter(|id| !known.get(*id).is_some_and(is_assigned_early)).count() as u64;
         drawn.expect(Some(draw.root) == self.early_root, || "the root of the draw is not that of the people who joined early".into());
         drawn.expect(draw.commitment == promised, || "the commitment has changed since the queue was created".into());
         if let Some((secret, distinct)) = &draw.result {
             drawn.expect(commitment(secret) == promised, || "the secret is not the promised one".into());
-            let expected = told_early + untold;
+            let expected = assigned_early + unassigned;
             drawn.expect(*distinct == expected, || format!("the draw has {distinct} people, but {expected} joined early"));
         }
         [joins, drawn]

@@ -16,7 +16,7 @@ use boxoffice_node::new_id;
 /// Tickets per order.
 const ORDER: usize = 8;
 /// Concurrent orders.
-const AT_ONCE: usize = 8;
+const CONCURRENCY: usize = 8;
 /// The interval between purchases while `dev` runs.
 const PACE: Duration = Duration::from_secs(4);
 /// A payment method of the sandbox provider that always succeeds.
@@ -54,7 +54,7 @@ impl<'a> Crowd<'a> {
             let mut groups: Vec<&[u32]> = free.chunks(ORDER).collect();
             groups.sort_by_cached_key(|_| new_id::entropy());
             let orders = groups.into_iter().take(wanted.div_ceil(ORDER)).map(|seats| self.try_to_buy(event, seats));
-            stream::iter(orders).buffer_unordered(AT_ONCE).try_collect::<()>().await?;
+            stream::iter(orders).buffer_unordered(CONCURRENCY).try_collect::<()>().await?;
         }
         Ok(())
     }

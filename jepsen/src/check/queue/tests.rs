@@ -11,12 +11,12 @@ const EARLY: usize = 5;
 const THRESHOLD: u64 = 0x3000_0000_0000_0000;
 
 /// Five people joined early, and number 5 late. Person 1 entered.
-struct Tale {
+struct TestHistory {
     ops: Vec<Op>,
     record: Value,
 }
 
-impl Tale {
+impl TestHistory {
     fn new() -> Self {
         Self::of(&[0, 1, 2, 3, 4, 5])
     }
@@ -32,7 +32,7 @@ impl Tale {
         for number in 0..6 {
             tale = tale.joined(list[number as usize], number, None);
         }
-        tale.looked(&list[..3], 0).looked(list, THRESHOLD).op("enter", by(1), Kind::Ok, json!({}))
+        tale.polled(&list[..3], 0).polled(list, THRESHOLD).op("enter", by(1), Kind::Ok, json!({}))
     }
 
     /// Adds an operation that takes 5 of 10 units of time.
@@ -49,7 +49,7 @@ impl Tale {
         self.op("join", by(person), Kind::Ok, json!({"number": number, "early": number < EARLY as u64, "position": position}))
     }
 
-    fn looked(self, list: &[u128], threshold: u64) -> Self {
+    fn polled(self, list: &[u128], threshold: u64) -> Self {
         let got = json!({"count": list.len(), "root": hex(&root(list)), "threshold": format!("{threshold:016x}")});
         self.op("queue", json!({"event": 0}), Kind::Ok, got)
     }
@@ -101,7 +101,7 @@ fn drawn(early: &[u128]) -> Value {
 
 #[test]
 fn a_good_history_is_good() {
-    let tale = Tale::new().joined(1, 1, Some(0x203b_bf5c_d8f9_4449)).joined(5, 5, Some(FIRST_LATE));
+    let tale = TestHistory::new().joined(1, 1, Some(0x203b_bf5c_d8f9_4449)).joined(5, 5, Some(FIRST_LATE));
     let verdict = tale.verdict();
     assert!(verdict.is_valid(), "{verdict:?}");
     assert_eq!((verdict.counts["people who joined queues"], verdict.counts["people who entered from queues"]), (6, 1));
@@ -109,10 +109,10 @@ fn a_good_history_is_good() {
 
 #[test]
 fn a_lost_join_is_found() {
-    assert_eq!(Tale::new().joined(7, 6, None).names(), ["lost_join"]);
+    assert_eq!(TestHistory::new().joined(7, 6, None).names(), ["lost_join"]);
     let second = |list: &[u128]| {
         let lists = json!([{"node": 1, "tiles": [tile(&[0, 1, 2, 3, 4, 5])]}, {"node": 2, "tiles": [tile(list)]}]);
-        Tale::new().with("/lists", lists).names()
+        TestHistory::new().with("/lists", lists).names()
     };
     assert_eq!(second(&[0, 1, 2, 3, 4]), ["lost_join"]);
     assert_eq!(second(&[0, 1, 2, 3, 5]), ["lists_differ", "lost_join"]);
@@ -121,22 +121,22 @@ fn a_lost_join_is_found() {
 
 #[test]
 fn a_changed_place_is_found() {
-    let twice = || Tale::of(&[0, 1, 2, 3, 4, 5, 2, 1]);
+    let twice = || TestHistory::of(&[0, 1, 2, 3, 4, 5, 2, 1]);
     assert_eq!(twice().names(), Vec::<String>::new());
     assert_eq!(twice().joined(2, 6, None).names(), ["place_changed"]);
     // Person 1 entered, and joined again.
     assert_eq!(twice().joined(1, 7, None).names(), Vec::<String>::new());
-    assert_eq!(Tale::new().joined(1, 1, Some(0x203b_bf5c_d8f9_4448)).names(), ["wrong_place"]);
-    assert_eq!(Tale::new().joined(5, 5, Some(FIRST_LATE + 1)).names(), ["wrong_place"]);
+    assert_eq!(TestHistory::new().joined(1, 1, Some(0x203b_bf5c_d8f9_4448)).names(), ["wrong_place"]);
+    assert_eq!(TestHistory::new().joined(5, 5, Some(FIRST_LATE + 1)).names(), ["wrong_place"]);
 }
 
 #[test]
 fn an_overtaken_person_is_found() {
-    let mut tale = Tale::new();
+    let mut tale = TestHistory::new();
     // Person 2 asks only after person 5 has a place.
     (tale.ops[2].from, tale.ops[2].to) = (56, 57);
     assert_eq!(tale.names(), ["order_against_time"]);
-    let mut tale = Tale::new();
+    let mut tale = TestHistory::new();
     tale.ops.remove(3);
     assert_eq!(tale.names(), ["invented_person"]);
 }
@@ -145,27 +145,27 @@ fn an_overtaken_person_is_found() {
 fn a_draw_that_does_not_follow_from_the_record_is_found() {
     let other = || json!(hex(&[8; 32]));
     for pointer in ["/draw/commitment", "/draw/closing/root", "/draw/draw/secret", "/draw/draw/seed"] {
-        assert!(Tale::new().with(pointer, other()).names().contains(&"wrong_draw".to_owned()), "{pointer}");
+        assert!(TestHistory::new().with(pointer, other()).names().contains(&"wrong_draw".to_owned()), "{pointer}");
     }
-    assert_eq!(Tale::new().with("/draw/draw/distinct", json!(4)).names(), ["wrong_draw"]);
-    assert_eq!(Tale::new().looked(&[0, 1, 3], THRESHOLD).names(), ["list_changed"]);
+    assert_eq!(TestHistory::new().with("/draw/draw/distinct", json!(4)).names(), ["wrong_draw"]);
+    assert_eq!(TestHistory::new().polled(&[0, 1, 3], THRESHOLD).names(), ["list_changed"]);
 }
 
 #[test]
 fn a_queue_that_does_not_open_is_found() {
-    let joining = || Tale::new().with("/draw/closing", Value::Null).with("/draw/draw", Value::Null).with("/entries", json!([]));
+    let joining = || TestHistory::new().with("/draw/closing", Value::Null).with("/draw/draw", Value::Null).with("/entries", json!([]));
     assert!(joining().names().contains(&"queue_did_not_open".to_owned()));
     let restored = joining().with("/state/incarnation", json!(1));
     assert!(!restored.names().contains(&"queue_did_not_open".to_owned()), "people have more time to join after a restore");
     let announced = |at: &str| joining().with("/draw/closes", json!([{"at": at}])).names().contains(&"queue_did_not_open".to_owned());
     assert!(announced("2031-05-01T09:00:00Z") && !announced("2031-05-01T18:00:00Z"), "a close from the future stays");
-    let waiting = Tale::new().with("/draw/draw", Value::Null).names();
+    let waiting = TestHistory::new().with("/draw/draw", Value::Null).names();
     assert!(waiting.contains(&"queue_did_not_open".to_owned()), "{waiting:?}");
 }
 
 #[test]
 fn a_person_who_entered_too_early_is_found() {
-    let entered = |entries: Value| Tale::new().with("/entries", entries).names();
+    let entered = |entries: Value| TestHistory::new().with("/entries", entries).names();
     assert_eq!(entered(json!([entry(1, 1, THRESHOLD), entry(0, 0, THRESHOLD)])), ["entered_too_early"]);
     assert_eq!(entered(json!([entry(1, 1, THRESHOLD), entry(5, 5, THRESHOLD)])), ["entered_too_early"]);
     assert_eq!(entered(json!([entry(1, 2, THRESHOLD)])), ["entered_without_place"]);
@@ -175,31 +175,31 @@ fn a_person_who_entered_too_early_is_found() {
 #[test]
 fn a_threshold_that_falls_is_found() {
     let higher = json!(format!("{:016x}", THRESHOLD + 1));
-    let after = |threshold: u64| Tale::new().looked(&[0, 1], threshold);
+    let after = |threshold: u64| TestHistory::new().polled(&[0, 1], threshold);
     assert_eq!(after(THRESHOLD).names(), Vec::<String>::new());
     assert_eq!(after(THRESHOLD + 1).names(), ["threshold_fell"]);
     // Person 1 entered with a lower threshold than one that was seen before.
-    assert_eq!(Tale::new().with("/entries", json!([entry(1, 1, THRESHOLD - 1)])).names(), ["threshold_fell"]);
+    assert_eq!(TestHistory::new().with("/entries", json!([entry(1, 1, THRESHOLD - 1)])).names(), ["threshold_fell"]);
     let entries = json!([entry(1, 1, THRESHOLD + 1), entry(1, 1, THRESHOLD)]);
-    assert_eq!(Tale::new().with("/entries", entries).with("/state/threshold", higher).names(), ["threshold_fell"]);
+    assert_eq!(TestHistory::new().with("/entries", entries).with("/state/threshold", higher).names(), ["threshold_fell"]);
 }
 
 #[test]
 fn a_lost_session_is_found() {
-    let refused = |tale: Tale| tale.op("hold", by(1), Kind::Fail, json!("admission_required")).names();
-    assert_eq!(refused(Tale::new()), ["lost_session"]);
-    assert_eq!(refused(Tale::new().op("confirm", by(1), Kind::Ok, json!({}))), Vec::<String>::new(), "a purchase ends the session");
+    let refused = |tale: TestHistory| tale.op("hold", by(1), Kind::Fail, json!("admission_required")).names();
+    assert_eq!(refused(TestHistory::new()), ["lost_session"]);
+    assert_eq!(refused(TestHistory::new().op("confirm", by(1), Kind::Ok, json!({}))), Vec::<String>::new(), "a purchase ends the session");
 }
 
 #[test]
 fn a_person_with_two_ids_is_found() {
-    let proved = |tale: Tale, person: u64| tale.op("pass", json!({"event": 0, "name": "ben"}), Kind::Ok, json!({"person": person}));
-    assert_eq!(proved(proved(Tale::new(), 1), 1).names(), Vec::<String>::new());
-    assert_eq!(proved(proved(Tale::new(), 1), 2).names(), ["person_changed"]);
+    let proved = |tale: TestHistory, person: u64| tale.op("pass", json!({"event": 0, "name": "ben"}), Kind::Ok, json!({"person": person}));
+    assert_eq!(proved(proved(TestHistory::new(), 1), 1).names(), Vec::<String>::new());
+    assert_eq!(proved(proved(TestHistory::new(), 1), 2).names(), ["person_changed"]);
 }
 
 #[test]
 fn a_queue_without_a_record_is_not_judged() {
-    assert_eq!(check(&Tale::new().ops).unknown.len(), 1);
+    assert_eq!(check(&TestHistory::new().ops).unknown.len(), 1);
     assert_eq!(check(&[]).unknown.len(), 1);
 }

@@ -154,10 +154,10 @@ async fn sell_out(mut buyer: Buyer, staff: &str, venue: &str, person: &Person) -
     };
     let mut orders = Vec::new();
     for seats in (0..ORDERS).map(|order| json!({"seats": [2 * order, 2 * order + 1]})) {
-        let held = insist(&mut buyer, write("hold", seats.clone(), format!("/event/{id}/hold"), seats), "hold").await?;
+        let held = retry(&mut buyer, write("hold", seats.clone(), format!("/event/{id}/hold"), seats), "hold").await?;
         let hold = held["id"].as_str().context("a hold has no id")?;
         let pay = write("confirm", json!({"hold": hold}), format!("/event/{id}/hold/{hold}/pay"), json!({"payment_method": "pm_test_ok"}));
-        let order = insist(&mut buyer, pay, "order").await?;
+        let order = retry(&mut buyer, pay, "order").await?;
         let ids = order["id"].as_str().zip(order["tickets"][0].as_str()).context("an order has no tickets")?;
         orders.push((ids.0.to_owned(), ids.1.to_owned()));
     }
@@ -177,7 +177,7 @@ async fn sell_out(mut buyer: Buyer, staff: &str, venue: &str, person: &Person) -
 }
 
 /// Repeats a write until its response is this kind of object.
-async fn insist(buyer: &mut Buyer, write: Write, object: &str) -> anyhow::Result<Value> {
+async fn retry(buyer: &mut Buyer, write: Write, object: &str) -> anyhow::Result<Value> {
     let since = Instant::now();
     while since.elapsed() < SETTLE {
         match ask(buyer, write.clone()).await {

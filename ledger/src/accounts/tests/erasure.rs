@@ -45,7 +45,7 @@ fn run(bench: &mut Bench, line: &Line<'_>) -> String {
         "buying-guests" => list(ledger.buying_guests().map(|(user, _)| user).collect()),
         "pointers" => ledger.pointers_to(user).iter().map(|(email, change)| format!("{email}:{change}")).collect::<Vec<_>>().join(" "),
         "guessed" => ledger.guesses.records().count().to_string(),
-        "declined" => ledger.notices.all().filter(|queued| matches!(queued.notice.news, News::OfferDeclined(_))).count().to_string(),
+        "declined" => ledger.notices.all().filter(|queued| matches!(queued.notice.news, NoticeKind::OfferDeclined(_))).count().to_string(),
         _ => bench.run(line),
     }
 }

@@ -162,7 +162,7 @@ impl Bench {
     /// The newest link to undo a change that this address got; 0 if it got none.
     fn link_mailed_to(&self, address: &str) -> u64 {
         let notices = self.ledger.notices().all().map(|queued| &queued.notice).filter(|notice| notice.to.as_deref() == Some(address));
-        notices.fold(0, |last, notice| if let News::EmailChanged { link, .. } = notice.news { link } else { last })
+        notices.fold(0, |last, notice| if let NoticeKind::EmailChanged { link, .. } = notice.news { link } else { last })
     }
 }
 

@@ -23,7 +23,7 @@ fn waiting(ledger: &AccountLedger, mail: Mail) -> Vec<Notice> {
     ledger.notices().waiting(mail).map(|queued| queued.notice.clone()).collect()
 }
 
-fn deliver(ledger: &mut AccountLedger, records: Vec<Delivery>) -> Vec<(u64, News)> {
+fn deliver(ledger: &mut AccountLedger, records: Vec<Delivery>) -> Vec<(u64, NoticeKind)> {
     let waiting = |ledger: &AccountLedger| [Mail::Transactional, Mail::Bulk].map(|mail| waiting(ledger, mail));
     let before = waiting(ledger).map(|queue| queue.len());
     ledger.apply(Timestamp(9), &AccountCommand::Deliver { records }, &mut vec![]);
@@ -36,20 +36,23 @@ fn each_change_of_orders_and_tickets_queues_one_notice() {
     let mut ledger = AccountLedger::default();
     let id = order_id(5);
     let sale = vec![bought(ADA, 1, OrderState::Confirmed, 0), ticket(ADA, 10, 1, false), ticket(ADA, 11, 1, false)];
-    assert_eq!(deliver(&mut ledger, sale.clone()), [(ADA, News::Ordered(id))]);
+    assert_eq!(deliver(&mut ledger, sale.clone()), [(ADA, NoticeKind::Ordered(id))]);
     assert_eq!(deliver(&mut ledger, sale), []);
     assert_eq!(deliver(&mut ledger, vec![ticket(ADA, 10, 2, false)]), [], "an offer changes its code");
     let given = vec![moved(ticket(ADA, 10, 3, false)), ticket(BOB, 10, 3, false)];
-    assert_eq!(deliver(&mut ledger, given), [(ADA, News::Given(ticket_id(10))), (BOB, News::Received(ticket_id(10)))]);
+    assert_eq!(deliver(&mut ledger, given), [(ADA, NoticeKind::Given(ticket_id(10))), (BOB, NoticeKind::Received(ticket_id(10)))]);
     let back = vec![bought(ADA, 2, OrderState::PartiallyRefunded, 12_500), ticket(BOB, 10, 4, true)];
-    assert_eq!(deliver(&mut ledger, back), [(ADA, News::Refunded { order: id, amount: 12_500 }), (BOB, News::Lost(ticket_id(10)))]);
+    assert_eq!(
+        deliver(&mut ledger, back),
+        [(ADA, NoticeKind::Refunded { order: id, amount: 12_500 }), (BOB, NoticeKind::Lost(ticket_id(10)))]
+    );
     let back = vec![bought(ADA, 3, OrderState::Refunded, 25_000), ticket(ADA, 11, 2, true)];
-    assert_eq!(deliver(&mut ledger, back), [(ADA, News::Refunded { order: id, amount: 12_500 })]);
+    assert_eq!(deliver(&mut ledger, back), [(ADA, NoticeKind::Refunded { order: id, amount: 12_500 })]);
     let refused = vec![bought(ADA, 4, OrderState::Refunded, 12_500)];
-    assert_eq!(deliver(&mut ledger, refused), [(ADA, News::RefundFailed { order: id, amount: 12_500 })]);
+    assert_eq!(deliver(&mut ledger, refused), [(ADA, NoticeKind::RefundFailed { order: id, amount: 12_500 })]);
     let failed = vec![bought(BOB, 1, OrderState::Confirmed, 0), bought(BOB, 2, OrderState::Cancelled, 0)];
-    assert_eq!(deliver(&mut ledger, failed), [(BOB, News::Ordered(id)), (BOB, News::PaymentFailed(id))]);
-    assert_eq!(deliver(&mut ledger, vec![bought(ADA, 5, OrderState::ChargedBack, 0)]), [(ADA, News::ChargedBack(id))]);
+    assert_eq!(deliver(&mut ledger, failed), [(BOB, NoticeKind::Ordered(id)), (BOB, NoticeKind::PaymentFailed(id))]);
+    assert_eq!(deliver(&mut ledger, vec![bought(ADA, 5, OrderState::ChargedBack, 0)]), [(ADA, NoticeKind::ChargedBack(id))]);
     ledger.check_invariants().unwrap();
 }
 
@@ -59,16 +62,16 @@ fn an_organiser_is_told_of_each_incident_once() {
     let incident =
         |number| crate::command::Incident { order: OrderId(7), kind: crate::command::IncidentKind::RefundFailed, amount: 500, number };
     let record = |number| Delivery::Incident { user: UserId(ADA.into()), event: EventId(900), incident: incident(number) };
-    assert_eq!(deliver(&mut ledger, vec![record(0)]), [(ADA, News::Incident(incident(0)))]);
-    assert_eq!(deliver(&mut ledger, vec![record(0), record(1)]), [(ADA, News::Incident(incident(1)))]);
+    assert_eq!(deliver(&mut ledger, vec![record(0)]), [(ADA, NoticeKind::Incident(incident(0)))]);
+    assert_eq!(deliver(&mut ledger, vec![record(0), record(1)]), [(ADA, NoticeKind::Incident(incident(1)))]);
 }
 
 #[test]
 fn a_buyer_on_a_waiting_list_is_notified_of_each_hold_once() {
     let mut ledger = AccountLedger::default();
     let held = |hold| Delivery::SeatsHeld { user: UserId(ADA.into()), event: EventId(900), hold: HoldId(hold), is_revoked: false };
-    assert_eq!(deliver(&mut ledger, vec![held(7)]), [(ADA, News::SeatsHeld(HoldId(7)))]);
-    assert_eq!(deliver(&mut ledger, vec![held(7), held(8)]), [(ADA, News::SeatsHeld(HoldId(8)))]);
+    assert_eq!(deliver(&mut ledger, vec![held(7)]), [(ADA, NoticeKind::SeatsHeld(HoldId(7)))]);
+    assert_eq!(deliver(&mut ledger, vec![held(7), held(8)]), [(ADA, NoticeKind::SeatsHeld(HoldId(8)))]);
     ledger.check_invariants().unwrap();
     let command = AccountCommand::Deliver { records: vec![held(7)] };
     assert_eq!(emails(&check_round_trips("seats-held", &[command], &[], &ledger)), emails(&ledger));
@@ -83,7 +86,8 @@ fn ticket_holders_are_notified_of_a_new_start_once_and_sent_notices_are_removed(
     for _ in 0..2 {
         ledger.apply(Timestamp(10), &command, &mut vec![]);
     }
-    let changed = Notice { user: UserId(ADA.into()), event: Some(EventId(900)), news: News::Changed { known_start, starts_at }, to: None };
+    let changed =
+        Notice { user: UserId(ADA.into()), event: Some(EventId(900)), news: NoticeKind::Changed { known_start, starts_at }, to: None };
     assert_eq!(waiting(&ledger, Mail::Bulk), [changed]);
     assert!(restore(&ledger).notices().all().eq(ledger.notices().all()));
     let (received, bulk) = (waiting(&ledger, Mail::Transactional), ledger.notices().waiting(Mail::Bulk).next().unwrap().clone());
@@ -108,7 +112,7 @@ fn notices_are_removed_while_an_older_one_waits() {
 }
 
 /// The recipient and the reason of each pending e-mail that is not bulk mail; without a recipient, it goes to the account's address.
-fn emails(ledger: &AccountLedger) -> Vec<(String, News)> {
+fn emails(ledger: &AccountLedger) -> Vec<(String, NoticeKind)> {
     waiting(ledger, Mail::Transactional).into_iter().map(|notice| (notice.to.unwrap_or_default(), notice.news)).collect()
 }
 
@@ -130,22 +134,22 @@ fn offered(epoch: u64, to: &str, is_silent: bool) -> Delivery {
 fn offers_of_tickets_queue_notices_to_both_sides() {
     let mut ledger = registered();
     let (ada, ben, id) = ("ada@b".to_string(), "ben@b".to_string(), ticket_id(10));
-    let made = |to: &str| (ada.clone(), News::OfferMade { receiver: to.to_string() });
+    let made = |to: &str| (ada.clone(), NoticeKind::OfferMade { receiver: to.to_string() });
     deliver(&mut ledger, vec![bought(ADA, 1, OrderState::Confirmed, 0), ticket(ADA, 10, 1, false)]);
     let mut expected = emails(&ledger);
     for _ in 0..2 {
         deliver(&mut ledger, vec![offered(2, &ben, false)]);
     }
-    expected.extend([made(&ben), (ben.clone(), News::Offered(id))]);
+    expected.extend([made(&ben), (ben.clone(), NoticeKind::Offered(id))]);
     assert_eq!(emails(&ledger), expected);
     deliver(&mut ledger, vec![ticket(ADA, 10, 3, false)]);
-    expected.push((ben.clone(), News::OfferWithdrawn(id)));
+    expected.push((ben.clone(), NoticeKind::OfferWithdrawn(id)));
     assert_eq!(emails(&ledger), expected);
     deliver(&mut ledger, vec![offered(4, &ben, true), ticket(ADA, 10, 5, false)]);
     expected.push(made(&ben));
     assert_eq!(emails(&ledger), expected, "only the owner hears of an offer whose recipient got too many e-mails");
     deliver(&mut ledger, vec![offered(6, &ben, false), moved(ticket(ADA, 10, 7, false))]);
-    expected.extend([made(&ben), (ben.clone(), News::Offered(id)), (String::new(), News::Given(id))]);
+    expected.extend([made(&ben), (ben.clone(), NoticeKind::Offered(id)), (String::new(), NoticeKind::Given(id))]);
     assert_eq!(emails(&ledger), expected, "an accepted offer was not withdrawn");
     let again = (8..2000).map(|epoch| if epoch % 2 == 0 { offered(epoch, &ben, false) } else { ticket(ADA, 10, epoch, false) });
     deliver(&mut ledger, again.collect());
@@ -161,7 +165,7 @@ fn offering(is_silent: bool) -> AccountLedger {
 }
 
 fn expired(ledger: &AccountLedger) -> Vec<String> {
-    let emails = emails(ledger).into_iter().filter(|(_, news)| *news == News::OfferExpired(ticket_id(10)));
+    let emails = emails(ledger).into_iter().filter(|(_, news)| *news == NoticeKind::OfferExpired(ticket_id(10)));
     emails.map(|(to, _)| to).collect()
 }
 
@@ -244,17 +248,17 @@ fn owners_are_notified_of_what_ended_at_the_address_that_they_had() {
         offers: 1,
     };
     let later = AccessEnded { has_new_password: true, sessions: 0, keys: vec![], email_change: None, had_reset_links: false, offers: 1 };
-    let asked = News::EmailChangeAsked { email: "eve@b".to_string() };
+    let asked = NoticeKind::EmailChangeAsked { email: "eve@b".to_string() };
     let expected = [
         asked.clone(),
         asked,
-        News::OfferMade { receiver: "eve@b".to_string() },
-        News::AccessEnded(ended.into()),
-        News::AccessEnded(later.into()),
-        News::WebhookDisabled(WebhookId(9)),
+        NoticeKind::OfferMade { receiver: "eve@b".to_string() },
+        NoticeKind::AccessEnded(ended.into()),
+        NoticeKind::AccessEnded(later.into()),
+        NoticeKind::WebhookDisabled(WebhookId(9)),
     ];
     // The e-mail about the new ticket is another matter.
-    let emails: Vec<_> = emails(&ledger).into_iter().filter(|(_, news)| !matches!(news, News::Received(_))).collect();
+    let emails: Vec<_> = emails(&ledger).into_iter().filter(|(_, news)| !matches!(news, NoticeKind::Received(_))).collect();
     assert_eq!(emails, expected.map(|news| ("ada@b".to_string(), news)));
     ledger.check_invariants().unwrap();
 }

@@ -22,7 +22,7 @@ pub(super) fn asked(command: CatalogCommand) -> CatalogCommand {
 }
 
 /// Runs all commands twice as audited ones. Returns the ledger and the number of commands that stored something.
-fn lived() -> (CatalogLedger, usize) {
+fn populated() -> (CatalogLedger, usize) {
     let (mut ledger, mut stored) = (CatalogLedger::default(), 0);
     for (step, command) in commands().into_iter().enumerate() {
         let command = asked(command);
@@ -35,7 +35,7 @@ fn lived() -> (CatalogLedger, usize) {
 
 #[test]
 fn changes_by_staff_are_in_the_audit_trail_once() {
-    let (ledger, stored) = lived();
+    let (ledger, stored) = populated();
     let noted = audit::page(ledger.audit(), None, 100);
     assert!(stored > 3 && noted.len() == stored, "{stored} {noted:?}");
     assert!(noted.iter().all(|entry| entry.actor == Some(UserId(9)) && entry.address == "192.0.2.7"));

@@ -29,7 +29,7 @@ fn more() -> Vec<CatalogCommand> {
     tables::commands(&LINES, |line, step| command(line, 100 + step))
 }
 
-fn lived() -> CatalogLedger {
+fn populated() -> CatalogLedger {
     let mut ledger = full();
     for (step, command) in more().iter().enumerate() {
         ledger.apply(Timestamp(1_790_000_000_000_000 + step as u64), command, &mut vec![]);
@@ -39,7 +39,7 @@ fn lived() -> CatalogLedger {
 
 #[test]
 fn views_and_postponed_events_survive_encoding() {
-    check_round_trips("demand", &more(), &[], &lived());
+    check_round_trips("demand", &more(), &[], &populated());
 }
 
 #[test]

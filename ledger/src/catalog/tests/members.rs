@@ -54,7 +54,7 @@ fn commands() -> Vec<CatalogCommand> {
     vec![found(), invite(1, 4), join(2, 4), change(0, 3, 4), change(3, 0, 1), change(4, 1, 1), invite(5, 5), change(6, 2, 2)]
 }
 
-fn lived() -> CatalogLedger {
+fn populated() -> CatalogLedger {
     ledger_after(&commands())
 }
 
@@ -195,7 +195,7 @@ fn membership_changes_by_staff_are_in_the_audit_trail() {
 
 #[test]
 fn members_survive_encoding() {
-    assert_eq!(states(&check_round_trips("members", &commands(), &[], &lived())), states(&lived()));
+    assert_eq!(states(&check_round_trips("members", &commands(), &[], &populated())), states(&populated()));
 }
 
 proptest! {

@@ -35,7 +35,7 @@ fn hook(id: u128, version: u64) -> Webhook {
         disabled_at: Some(Timestamp(9)),
         version,
         set_at: Timestamp(0),
-        untold: None,
+        unnotified: None,
     }
 }
 
@@ -62,8 +62,8 @@ fn report(from: u64, to: u64, failed: bool) -> CatalogCommand {
     CatalogCommand::Webhook(WebhookCommand::Report(WebhookReport { webhook: WebhookId(1), from, to, deliveries, next_try }))
 }
 
-fn told(disabled_at: u64) -> CatalogCommand {
-    CatalogCommand::Webhook(WebhookCommand::Told { webhook: WebhookId(1), disabled_at: Timestamp(disabled_at) })
+fn notified(disabled_at: u64) -> CatalogCommand {
+    CatalogCommand::Webhook(WebhookCommand::MarkNotified { webhook: WebhookId(1), disabled_at: Timestamp(disabled_at) })
 }
 
 fn asked(number: u128, what: u8, id: u128) -> CatalogCommand {
@@ -89,7 +89,7 @@ fn commands() -> Vec<CatalogCommand> {
     ]
 }
 
-fn lived() -> CatalogLedger {
+fn populated() -> CatalogLedger {
     ledger_after(&commands())
 }
 
@@ -173,9 +173,9 @@ fn a_webhook_that_fails_for_three_days_is_disabled_until_its_owner_enables_it() 
     let given_up = ledger.webhooks().get(WebhookId(1)).unwrap();
     assert_eq!((given_up.active, given_up.disabled_at, given_up.version), (false, Some(Timestamp(late)), 2));
     assert!(ledger.webhooks().unannounced().eq([given_up]), "the owner must get an e-mail");
-    apply(&mut ledger, late, &told(late - 1));
+    apply(&mut ledger, late, &notified(late - 1));
     assert_eq!(ledger.webhooks().unannounced().count(), 1, "that was about an earlier time");
-    apply(&mut ledger, late, &told(late));
+    apply(&mut ledger, late, &notified(late));
     assert_eq!(ledger.webhooks().unannounced().count(), 0);
     apply(&mut ledger, late + 1, &put(3, hook(1, 2)));
     let again = ledger.webhooks().get(WebhookId(1)).unwrap();
@@ -185,7 +185,7 @@ fn a_webhook_that_fails_for_three_days_is_disabled_until_its_owner_enables_it() 
 
 #[test]
 fn webhooks_survive_encoding() {
-    check_round_trips("webhooks", &[commands(), vec![told(5)]].concat(), &[], &lived());
+    check_round_trips("webhooks", &[commands(), vec![notified(5)]].concat(), &[], &populated());
 }
 
 proptest! {

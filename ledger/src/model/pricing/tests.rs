@@ -143,8 +143,8 @@ fn walk(changes: &[PriceChange]) -> Result<Trail, String> {
 #[test]
 fn a_trail_explains_every_price() {
     assert_eq!(walk(&changes()).map(|trail| (trail.version, trail.price)), Ok((4, 5300)));
-    type Hurt = fn(&mut PriceChange);
-    let wrong: [(usize, Hurt); 8] = [
+    type Corruption = fn(&mut PriceChange);
+    let wrong: [(usize, Corruption); 8] = [
         (0, |change| change.to += 1),
         (0, |change| change.version = 7),
         (0, |change| change.from -= 1),

@@ -11,13 +11,13 @@ use minicbor::{CborLen, Decode, Encode};
 const STEP: Millis = Millis::from_secs(1);
 
 /// Pages ask at least this often, in seconds, when their turn is near. People whose turn came within this time may still be on their way.
-const ON_THEIR_WAY: usize = 15;
+const ARRIVAL_WINDOW_S: usize = 15;
 
 /// The share of people who enter is measured over this many seconds.
 const MEASURED: usize = 120;
 
 /// Seconds that are remembered, including the current one.
-const REMEMBERED: usize = MEASURED + ON_THEIR_WAY + 1;
+const REMEMBERED: usize = MEASURED + ARRIVAL_WINDOW_S + 1;
 
 /// How many people 10 free seats are enough for: some buy several, and some buy none.
 const BUYERS_OF_TEN: u64 = 7;
@@ -119,11 +119,11 @@ impl Admission {
     fn next_people(&self, terms: &QueueTerms, crowd: &AdmissionInputs) -> u64 {
         let entered = |count: usize| self.last(count).iter().map(|second| u64::from(second.entered)).sum::<u64>();
         let below = |ago: usize| self.past[REMEMBERED - 1 - ago].below;
-        let let_in = below(ON_THEIR_WAY).saturating_sub(below(REMEMBERED - 1));
+        let let_in = below(ARRIVAL_WINDOW_S).saturating_sub(below(REMEMBERED - 1));
         // Percent of the people whose turn had come.
         let came = entered(MEASURED).saturating_mul(100).checked_div(let_in).map_or(100, |share| share.clamp(5, 100));
-        let expected = below(0).saturating_sub(below(ON_THEIR_WAY)).saturating_mul(came) / 100;
-        let coming = expected.saturating_sub(entered(ON_THEIR_WAY));
+        let expected = below(0).saturating_sub(below(ARRIVAL_WINDOW_S)).saturating_mul(came) / 100;
+        let coming = expected.saturating_sub(entered(ARRIVAL_WINDOW_S));
         let choosing = self.choosing(terms);
         let inside = choosing.saturating_add(crowd.holding.into()).saturating_sub(crowd.uncounted.0.into());
         let for_seats = u64::from(buyers_for(crowd.free)).saturating_sub(choosing.saturating_sub(crowd.uncounted.1.into()));
@@ -174,8 +174,8 @@ impl Admission {
     /// Whether somebody's turn has not come, or has come so recently that they may be on their way.
     pub(crate) fn is_awaited(&self, crowd: &AdmissionInputs) -> bool {
         let below = crowd.below(self.threshold);
-        let entered: u64 = self.last(ON_THEIR_WAY).iter().map(|second| u64::from(second.entered)).sum();
-        below < crowd.drawn.saturating_add(crowd.late) || below.saturating_sub(self.past[REMEMBERED - 1 - ON_THEIR_WAY].below) > entered
+        let entered: u64 = self.last(ARRIVAL_WINDOW_S).iter().map(|second| u64::from(second.entered)).sum();
+        below < crowd.drawn.saturating_add(crowd.late) || below.saturating_sub(self.past[REMEMBERED - 1 - ARRIVAL_WINDOW_S].below) > entered
     }
 
     /// The first second whose people count as choosing, unless they have held seats.

@@ -14,7 +14,7 @@ use crate::digest::{Accumulator, RecordHasher};
 use crate::ids::{EventId, UserId};
 use crate::model::orders::TicketPlace;
 use crate::model::plan::LevelIndex;
-use crate::model::pricing::{CHANGES_MAX, HELD_WEIGHT, Inputs, Policy, PriceChange, TIER_REST, Trail};
+use crate::model::pricing::{CHANGES_MAX, HELD_WEIGHT, Inputs, Policy, PriceChange, TIER_REOPEN_DELAY, Trail};
 use crate::seats::event::EventSale;
 use crate::seats::records::Item;
 use crate::states::SeatState;
@@ -139,7 +139,7 @@ impl LevelPrice {
     pub(crate) fn next_step_at(&self) -> Option<Timestamp> {
         match &self.now.policy {
             Policy::Fixed => None,
-            Policy::Tiers(_) => Some(self.changed_at.plus(TIER_REST)),
+            Policy::Tiers(_) => Some(self.changed_at.plus(TIER_REOPEN_DELAY)),
             Policy::Demand(demand) => Some(self.stepped_at.plus(demand.interval)),
         }
     }

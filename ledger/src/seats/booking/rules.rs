@@ -132,12 +132,12 @@ fn nearest_block(seating: &SeatingIndex, board: &FreeSeats, row: &RowSpan, size:
 }
 
 /// Calls `look(row, seats)` with the chosen seats of each row.
-fn by_row(seating: &SeatingIndex, chosen: &[SeatIndex], mut look: impl FnMut(&RowSpan, &[SeatIndex])) {
+fn by_row(seating: &SeatingIndex, chosen: &[SeatIndex], mut visit: impl FnMut(&RowSpan, &[SeatIndex])) {
     let mut rest = chosen;
     while let Some(&first) = rest.first() {
         let row = &seating.rows[seating.row(first)];
         let (here, later) = rest.split_at(rest.partition_point(|seat| seat.0 < row.first + row.len));
-        look(row, here);
+        visit(row, here);
         rest = later;
     }
 }

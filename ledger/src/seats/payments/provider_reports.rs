@@ -68,7 +68,7 @@ impl Transaction<'_> {
             }
         };
         self.changes.push(Change::Dispute { event: self.sale.id, order: id, state });
-        self.tell(organiser, Incident { order: id, kind: IncidentKind::Dispute(state), amount, number: number as u32 });
+        self.notify(organiser, Incident { order: id, kind: IncidentKind::Dispute(state), amount, number: number as u32 });
         let void = if state == DisputeState::Lost { order.valid_ordinals() } else { Vec::new() };
         self.store(order, &void, organiser)
     }
@@ -105,13 +105,13 @@ impl Transaction<'_> {
         for (refund, state, amount, number) in moved {
             self.emit_refund(id, refund, state);
             if state == RefundState::Failed {
-                self.tell(organiser, Incident { order: id, kind: IncidentKind::RefundFailed, amount, number });
+                self.notify(organiser, Incident { order: id, kind: IncidentKind::RefundFailed, amount, number });
             }
         }
         Ok((SeatOutcome::Done, false))
     }
 
-    fn tell(&mut self, organiser: UserId, incident: Incident) {
+    fn notify(&mut self, organiser: UserId, incident: Incident) {
         self.deliver(organiser, [Delivery::Incident { user: organiser, event: self.sale.id, incident }]);
     }
 }

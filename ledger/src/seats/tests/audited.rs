@@ -5,7 +5,7 @@ use alloc::string::ToString;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::{BEFORE_MONEY, EVENT, lived_through, order_id, request, scenario};
+use super::{BEFORE_MONEY, EVENT, ledger_after_steps, order_id, request, scenario};
 use crate::audit::{self, AuditAction};
 use crate::codec::CodecError;
 use crate::command::{Audited, BlockAction, PaymentCommand, SaleAction, SeatCommand};
@@ -28,7 +28,7 @@ fn moved(number: u128, action: SaleAction) -> SeatCommand {
     SeatCommand::SetSale { request: request(number), event: EVENT, action }
 }
 
-fn deeds() -> Vec<SeatCommand> {
+fn audited_commands() -> Vec<SeatCommand> {
     let (event, seats, reason) = (EVENT, vec![SeatIndex(4)], "broken".to_string());
     let refund = PaymentCommand::Refund {
         request: request(303),
@@ -49,8 +49,8 @@ fn deeds() -> Vec<SeatCommand> {
 
 #[test]
 fn actions_of_staff_are_recorded_once() {
-    let mut ledger = lived_through(BEFORE_MONEY);
-    for (number, command) in (0_u64..).zip(deeds()) {
+    let mut ledger = ledger_after_steps(BEFORE_MONEY);
+    for (number, command) in (0_u64..).zip(audited_commands()) {
         let at = Timestamp((40 + number) * 1_000_000);
         let reply = ledger.apply(at, &command, &mut Vec::new());
         assert!(!reply.replayed && !matches!(reply.outcome, SeatOutcome::Rejected(_)), "{reply:?}");
@@ -70,13 +70,13 @@ fn actions_of_staff_are_recorded_once() {
     assert!(noted.iter().all(|entry| entry.actor == Some(STAFF) && entry.address == "192.0.2.7"));
     assert_eq!(noted[2].object, order_id(1).to_string());
     assert_eq!(ledger.check_invariants(), Ok(()));
-    assert_eq!(check_round_trips("audited", &deeds(), &[], &ledger).audit().range(), (0, 3));
+    assert_eq!(check_round_trips("audited", &audited_commands(), &[], &ledger).audit().range(), (0, 3));
 }
 
 #[test]
 fn an_audited_command_holds_no_other() {
     let nested = asked(asked(moved(1, SaleAction::Pause)));
-    let reply = lived_through(BEFORE_MONEY).apply(Timestamp(99_000_000), &nested, &mut Vec::new());
+    let reply = ledger_after_steps(BEFORE_MONEY).apply(Timestamp(99_000_000), &nested, &mut Vec::new());
     assert!(matches!(reply.outcome, SeatOutcome::Rejected(Rejection::Malformed { .. })), "{reply:?}");
     assert!(matches!(SeatLedger::decode_command(&SeatLedger::encode_command(&nested)), Err(CodecError::Broken(_))));
 }
@@ -84,7 +84,7 @@ fn an_audited_command_holds_no_other() {
 /// The time between `started_at` and `decided_at` is how long the seats were pinned.
 #[test]
 fn an_attempt_knows_when_it_was_decided() {
-    let ledger = lived_through(scenario().len());
+    let ledger = ledger_after_steps(scenario().len());
     let attempts = |number| ledger.order(EVENT, order_id(number)).unwrap().order.attempts;
     let times =
         |attempts: Vec<crate::model::orders::Attempt>| attempts.iter().map(|one| (one.started_at.0, one.decided_at.0)).collect::<Vec<_>>();

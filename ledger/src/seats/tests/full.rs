@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use super::{BEFORE_MONEY, EVENT, SLOT, USER, frames, lived_through, order_id, read, request};
+use super::{BEFORE_MONEY, EVENT, SLOT, USER, frames, ledger_after_steps, order_id, read, request};
 use crate::command::{PaymentCommand, SeatCommand};
 use crate::ids::{RefundId, TicketId};
 use crate::machine::Machine;
@@ -46,7 +46,7 @@ fn scan(number: u64, direction: Direction, offline_at: Option<Timestamp>) -> Sea
 
 #[test]
 fn scans_continue_when_an_event_has_too_many_gates_conflicts_and_scans() {
-    let mut ledger = lived_through(BEFORE_MONEY);
+    let mut ledger = ledger_after_steps(BEFORE_MONEY);
     assert!(matches!(run(&mut ledger, &scan(0, Direction::In, None)), SeatOutcome::Ticket(_)));
     let count = (SCANS_MAX + CONFLICTS_MAX) as u64;
     for number in 1..=count {
@@ -80,7 +80,7 @@ fn refund(ledger: &mut SeatLedger, number: u128, amount: u64, tickets: Vec<Ticke
 
 #[test]
 fn an_order_always_takes_another_refund_and_another_dispute() {
-    let mut ledger = lived_through(BEFORE_MONEY);
+    let mut ledger = ledger_after_steps(BEFORE_MONEY);
     let order = order_id(1);
     for number in 0..REFUNDS_MAX as u128 {
         assert!(matches!(refund(&mut ledger, number, 1, vec![]), SeatOutcome::Voided { refund: 1, .. }));

@@ -58,25 +58,25 @@ fn promo_scenario() -> Vec<SeatCommand> {
     ]
 }
 
-fn promo_lived() -> SeatLedger {
+fn ledger_with_promos() -> SeatLedger {
     on_sale(terms(), 10, 1, promo_scenario())
 }
 
 #[test]
 fn codes_survive_encoding() {
-    let (ledger, refusal) = (promo_lived(), Rejection::PromoRefused { reason: PromoReason::UsedUp });
+    let (ledger, refusal) = (ledger_with_promos(), Rejection::PromoRefused { reason: PromoReason::UsedUp });
     let outcomes = [SeatOutcome::Hold(ledger.hold(EVENT, hold_id(2)).unwrap()), SeatOutcome::Rejected(refusal)];
     check_round_trips("codes", &promo_scenario(), &outcomes, &ledger);
 }
 
 #[test]
 fn a_damaged_snapshot_of_codes_is_refused() {
-    check_flipped_bytes(&promo_lived());
+    check_flipped_bytes(&ledger_with_promos());
 }
 
 #[test]
 fn damage_to_codes_in_memory_is_noticed() {
-    let wound = |hurt: fn(&mut EventSale)| damage(promo_lived(), hurt);
+    let wound = |hurt: fn(&mut EventSale)| damage(ledger_with_promos(), hurt);
     let applied = Some(Arc::new(Applied { code: "NONE".into(), discount: 300, allocation: None, tickets: 0 }));
     wound(|sale| sale.promos.tallies[0].used += 1);
     wound(|sale| sale.promos.tallies[1].reserved += 1);
@@ -88,5 +88,5 @@ fn damage_to_codes_in_memory_is_noticed() {
     wound(|sale| Arc::make_mut(&mut sale.promos.codes)[0].terms.budget = Some(1));
     wound(|sale| Arc::make_mut(&mut sale.promos.allocations)[0].areas.push((AreaIndex(0), 99)));
     wound(|sale| sale.holds.get_mut(&hold_id(2)).unwrap().promo = None);
-    assert!(damage(promo_lived(), |sale| sale.holds.get_mut(&hold_id(2)).unwrap().promo = applied).contains("NONE"));
+    assert!(damage(ledger_with_promos(), |sale| sale.holds.get_mut(&hold_id(2)).unwrap().promo = applied).contains("NONE"));
 }

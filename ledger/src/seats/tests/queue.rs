@@ -49,13 +49,13 @@ fn queue_scenario() -> Vec<SeatCommand> {
     commands.into_iter().map(SeatCommand::Queue).chain([hold(1, &[0, 1], &[])]).collect()
 }
 
-fn queue_lived() -> SeatLedger {
+fn ledger_with_queue() -> SeatLedger {
     on_sale(terms(), 20, 20, queue_scenario())
 }
 
 #[test]
 fn queues_survive_encoding() {
-    let ledger = queue_lived();
+    let ledger = ledger_with_queue();
     let queue = ledger.event(EVENT).unwrap().queue().unwrap();
     assert_eq!([0, 1, 2, u32::MAX].map(|from| queue.entries(from).count()), [2, 1, 0, 0]);
     let session = queue.session(USER, ledger.now()).unwrap();
@@ -90,7 +90,7 @@ fn a_waiting_person_costs_little_log_and_no_state() {
 fn a_place_that_bought_seats_stays_used_after_a_later_session() {
     let (event, person) = (EVENT, PersonId(1));
     let position = |has_bought: bool| {
-        let mut ledger = queue_lived();
+        let mut ledger = ledger_with_queue();
         let bypass = QueueCommand::Control { request: request(305), event, action: QueueAction::Bypass(person), reason: "test".into() };
         let (proof, origin) = (Identity::Account, None);
         let enter = |number, user| QueueCommand::Enter { event, person, number, user: UserId::new(5, Slot::new(10), user), proof, origin };
@@ -109,7 +109,7 @@ fn a_place_that_bought_seats_stays_used_after_a_later_session() {
 
 #[test]
 fn a_person_keeps_their_place_while_their_session_is_open() {
-    let (mut ledger, person) = (queue_lived(), PersonId(1));
+    let (mut ledger, person) = (ledger_with_queue(), PersonId(1));
     let queue = Arc::make_mut(Arc::make_mut(ledger.events.get_mut(&EVENT).unwrap()).queue.as_mut().unwrap());
     assert_eq!(queue.place(person, &[0]), Some((0, queue.position(person, 0))));
     assert_eq!(queue.place(PersonId(6), &[5]), Some((5, Some(0))), "a bypass");
@@ -123,12 +123,12 @@ fn a_person_keeps_their_place_while_their_session_is_open() {
 
 #[test]
 fn a_damaged_snapshot_of_a_queue_is_refused() {
-    check_flipped_bytes(&queue_lived());
+    check_flipped_bytes(&ledger_with_queue());
 }
 
 #[test]
 fn damage_to_a_queue_in_memory_is_noticed() {
-    let wound = |hurt: fn(&mut crate::seats::Queue)| damage(queue_lived(), |sale| hurt(Arc::make_mut(sale.queue.as_mut().unwrap())));
+    let wound = |hurt: fn(&mut crate::seats::Queue)| damage(ledger_with_queue(), |sale| hurt(Arc::make_mut(sale.queue.as_mut().unwrap())));
     wound(|queue| queue.list.push(PersonId(1)));
     wound(|queue| queue.incarnations.clear());
     wound(|queue| queue.commitment.hash = SECRET);

@@ -45,7 +45,7 @@ async fn wait_for_log(shops: &mut [Shop], bytes: std::ops::Range<u64>, writes: u
 async fn publish(shop: &Shop, chain: &Chain) {
     let command = Bytes::from(CatalogLedger::encode_command(&CatalogCommand::BackupStatus(BackupCommand::Shipped(chain.ends()))));
     let group = shop.group(CATALOG);
-    insist(async |deadline| group.propose(command.clone(), deadline).await).await;
+    retry(async |deadline| group.propose(command.clone(), deadline).await).await;
 }
 
 /// Moves the leadership of the catalog to another node, and returns its position.

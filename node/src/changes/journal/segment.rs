@@ -16,7 +16,7 @@ const ROW_BYTES_MAX: usize = 16 * 1024 * 1024;
 /// Bytes per read.
 const STRIDE: usize = 64 * 1024;
 /// Minimum number of bytes between two hints.
-const APART: u64 = 16 * 1024;
+const HINT_INTERVAL_BYTES: u64 = 16 * 1024;
 
 pub struct Segment {
     /// The file has all rows of the group after this index, up to `last`.
@@ -91,7 +91,7 @@ impl Segment {
 
     /// Records the offset where the rows after this index start.
     pub fn hint(&mut self, index: u64, offset: u64) {
-        let near = self.hints.range(..=index).next_back().is_some_and(|(_, known)| offset < known + APART);
+        let near = self.hints.range(..=index).next_back().is_some_and(|(_, known)| offset < known + HINT_INTERVAL_BYTES);
         if !near {
             self.hints.insert(index, offset);
         }

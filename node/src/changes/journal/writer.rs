@@ -16,7 +16,7 @@ use super::group::GroupJournal;
 /// Items per round.
 const ROUND_MAX: usize = 1024;
 /// Pause between rounds: entries gather, so that one write and one notification cover them.
-const REST: Duration = Duration::from_millis(10);
+const ROUND_PAUSE: Duration = Duration::from_millis(10);
 
 /// Rows of each group that are not written yet.
 type PendingRows = BTreeMap<GroupId, Vec<JournalRow>>;
@@ -35,7 +35,7 @@ pub fn run(items: &Receiver<Item>, journals: &BTreeMap<GroupId, Arc<Mutex<GroupJ
         }
         waker.send_modify(|round| *round += 1);
         if !waited_for {
-            std::thread::sleep(REST);
+            std::thread::sleep(ROUND_PAUSE);
         }
     }
 }

@@ -14,7 +14,7 @@ const CONNECT_MAX: Duration = Duration::from_secs(2);
 /// Timeout for a whole request.
 const CALL_MAX: Duration = Duration::from_secs(5);
 /// Concurrent requests of this node.
-const AT_ONCE: usize = 32;
+const CONCURRENCY: usize = 32;
 /// How much of a response is read so that its connection can be reused. After a longer response the connection is closed.
 const RESPONSE_BYTES_MAX: usize = 4096;
 
@@ -56,7 +56,7 @@ impl WebhookSender {
             tracing::warn!(%error, "webhooks with https URLs cannot be called on this node");
             builder().tls_certs_only([]).build()
         })?;
-        Ok(Self { http, allow_private, room: Semaphore::new(AT_ONCE) })
+        Ok(Self { http, allow_private, room: Semaphore::new(CONCURRENCY) })
     }
 
     /// Whether private addresses may be called.

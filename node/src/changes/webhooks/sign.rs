@@ -82,7 +82,7 @@ mod tests {
             disabled_at: None,
             version: 1,
             set_at: Timestamp(0),
-            untold: None,
+            unnotified: None,
         };
         assert_eq!(secrets.current(&made, Timestamp(1)).len(), 1);
         let rotated = Webhook { secret_epoch: 2, old_secret_until: Timestamp(100), ..made.clone() };

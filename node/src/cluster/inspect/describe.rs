@@ -72,7 +72,7 @@ fn of_webhook(command: &WebhookCommand) -> Pairs {
         WebhookCommand::Rotate { webhook, .. }
         | WebhookCommand::Delete { webhook, .. }
         | WebhookCommand::Seek { webhook, .. }
-        | WebhookCommand::Told { webhook, .. } => *webhook,
+        | WebhookCommand::MarkNotified { webhook, .. } => *webhook,
         WebhookCommand::Report(report) => report.webhook,
     };
     vec![("webhook", webhook.to_string())]

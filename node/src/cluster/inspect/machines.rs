@@ -34,14 +34,14 @@ pub struct Machines {
 }
 
 impl Machines {
-    /// Replays every group of a data directory, and calls `told` before each.
+    /// Replays every group of a data directory, and calls `report` before each.
     ///
     /// # Errors
     /// When the files are damaged, were written by a newer version, or do not go back to `until`.
-    pub fn replay(dir: &DataDir, counts: GroupCounts, until: Until, mut told: impl FnMut(GroupId)) -> anyhow::Result<Self> {
+    pub fn replay(dir: &DataDir, counts: GroupCounts, until: Until, mut report: impl FnMut(GroupId)) -> anyhow::Result<Self> {
         let mut all = Self::default();
         for group in counts.of_shard(dir.shard()) {
-            told(group);
+            report(group);
             match counts.kind(group) {
                 Some(GroupKind::Catalog) => all.catalog = replay(dir, group, until)?,
                 Some(GroupKind::Events) => drop(all.events.insert(group, replay(dir, group, until)?)),

@@ -7,11 +7,11 @@ use tokio::net::TcpListener;
 
 use super::*;
 
-type Heard = Arc<Mutex<Vec<String>>>;
+type Inbox = Arc<Mutex<Vec<String>>>;
 
 /// A mailer that logs in, and the lines that its server has received. The server gives `reply` to the command that starts with `refused`.
-async fn mailer(query: &str, refused: &'static str, reply: &'static str) -> (SmtpMailer, Heard) {
-    let (listener, heard) = (TcpListener::bind("127.0.0.1:0").await.unwrap(), Heard::default());
+async fn mailer(query: &str, refused: &'static str, reply: &'static str) -> (SmtpMailer, Inbox) {
+    let (listener, inbox) = (TcpListener::bind("127.0.0.1:0").await.unwrap(), Inbox::default());
     let password = tempfile::NamedTempFile::new().unwrap();
     let config = Mail {
         smtp: Some(format!("smtp://{}{query}", listener.local_addr().unwrap())),
@@ -20,7 +20,7 @@ async fn mailer(query: &str, refused: &'static str, reply: &'static str) -> (Smt
         from: Some("Arena <tickets@example.net>".into()),
         ..Mail::default()
     };
-    let lines = Arc::clone(&heard);
+    let lines = Arc::clone(&inbox);
     tokio::spawn(async move {
         while let Ok((stream, _)) = listener.accept().await {
             let (mut stream, mut line, mut is_data) = (BufReader::new(stream), String::new(), false);
@@ -46,7 +46,7 @@ async fn mailer(query: &str, refused: &'static str, reply: &'static str) -> (Smt
             Sender::new(&config, &Default::default()).unwrap(),
         )
         .unwrap(),
-        heard,
+        inbox,
     )
 }
 
@@ -56,15 +56,15 @@ fn email(to: &str) -> Email {
 
 #[tokio::test]
 async fn a_plain_server_gets_our_name_and_punycode_over_one_connection() {
-    let (mailer, heard) = mailer("", "nothing", "").await;
+    let (mailer, inbox) = mailer("", "nothing", "").await;
     for to in ["buyer@m\u{fc}ller.example", "ada@example.org"] {
         mailer.send(email(to)).await.unwrap();
     }
     let unusable = mailer.send(email("j\u{fc}rgen@example.org")).await;
     assert!(matches!(unusable, Err(SendError::Refused(_, Refusal::Undeliverable))), "{unusable:?}");
-    let heard = heard.lock().clone();
-    assert_eq!(heard.iter().filter(|line| line.starts_with("EHLO")).collect::<Vec<_>>(), ["EHLO shop.example.net"]);
-    assert!(heard.contains(&"RCPT TO:<buyer@xn--mller-kva.example>".to_owned()) && heard.concat().is_ascii(), "{heard:?}");
+    let inbox = inbox.lock().clone();
+    assert_eq!(inbox.iter().filter(|line| line.starts_with("EHLO")).collect::<Vec<_>>(), ["EHLO shop.example.net"]);
+    assert!(inbox.contains(&"RCPT TO:<buyer@xn--mller-kva.example>".to_owned()) && inbox.concat().is_ascii(), "{inbox:?}");
 }
 
 #[tokio::test]
@@ -82,19 +82,19 @@ async fn our_own_errors_are_not_blamed_on_the_recipient_and_the_probe_finds_them
 
 #[tokio::test]
 async fn the_password_is_not_sent_if_the_server_lacks_the_required_tls() {
-    let (mailer, heard) = mailer("?tls=required", "nothing", "").await;
+    let (mailer, inbox) = mailer("?tls=required", "nothing", "").await;
     assert!(matches!(mailer.send(email("ada@example.org")).await, Err(SendError::Unavailable(_))));
-    assert!(!heard.lock().concat().contains("AUTH"));
+    assert!(!inbox.lock().concat().contains("AUTH"));
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_server_that_stops_responding_does_not_block_e_mails_for_ever() {
-    let (mailer, heard) = mailer("", "MAIL", "").await;
+    let (mailer, inbox) = mailer("", "MAIL", "").await;
     // Paused time stands still while a blocking task runs, so that it advances only once the server has stopped.
     let (stopped, has_stopped) = std::sync::mpsc::channel::<()>();
     tokio::task::spawn_blocking(move || has_stopped.recv());
     let watch = async move {
-        while !heard.lock().concat().contains("MAIL") {
+        while !inbox.lock().concat().contains("MAIL") {
             tokio::task::yield_now().await;
         }
         drop(stopped);

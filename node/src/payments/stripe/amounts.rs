@@ -22,7 +22,7 @@ const CHARGED: &[&str] = &[
 /// The smallest payment, in minor units of ISO 4217. Stripe documents no minimum for other currencies. It converts them to the currency of
 /// the account, whose minimum then applies.
 #[rustfmt::skip]
-const LEAST: &[(&str, u64)] = &[
+const AMOUNTS_MIN: &[(&str, u64)] = &[
     ("AED", 200), ("ARS", 50), ("AUD", 50), ("BRL", 50), ("CAD", 50), ("CHF", 50), ("COP", 50), ("CZK", 1500), ("DKK", 250), ("EUR", 50),
     ("GBP", 30), ("HKD", 400), ("HUF", 17_500), ("IDR", 50), ("ILS", 50), ("INR", 50), ("JPY", 50), ("KRW", 50), ("MXN", 1000),
     ("MYR", 200), ("NOK", 300), ("NZD", 50), ("PHP", 50), ("PLN", 200), ("RON", 200), ("RUB", 50), ("SEK", 300), ("SGD", 50),
@@ -30,7 +30,7 @@ const LEAST: &[(&str, u64)] = &[
 ];
 
 /// The largest payment by card, in Stripe's unit: twelve digits.
-const MOST: u64 = 999_999_999_999;
+const AMOUNT_MAX: u64 = 999_999_999_999;
 
 /// The largest payment by most other methods: eight digits.
 const MOST_BY_ANY_METHOD: u64 = 99_999_999;
@@ -66,8 +66,8 @@ fn step(currency: Currency) -> u64 {
 pub fn payable(currency: Currency) -> Option<Payable> {
     let code = currency.code();
     CHARGED.binary_search(&code).ok()?;
-    let least = LEAST.iter().find(|(known, _)| *known == code).map_or(0, |(_, least)| *least);
-    let most = minor_units(currency, if EIGHT_DIGITS.contains(&code) { MOST_BY_ANY_METHOD } else { MOST });
+    let least = AMOUNTS_MIN.iter().find(|(known, _)| *known == code).map_or(0, |(_, least)| *least);
+    let most = minor_units(currency, if EIGHT_DIGITS.contains(&code) { MOST_BY_ANY_METHOD } else { AMOUNT_MAX });
     let step = step(currency);
     Some(Payable { least, step, most: most - most % step })
 }
@@ -134,7 +134,7 @@ mod tests {
     fn the_tables_have_only_known_currencies() {
         assert!(CHARGED.is_sorted_by(|left, right| left < right));
         assert!(CHARGED.iter().all(|code| currency(code).decimals().is_some()));
-        assert!(LEAST.iter().map(|(code, _)| code).chain(EIGHT_DIGITS).all(|code| CHARGED.contains(code)));
+        assert!(AMOUNTS_MIN.iter().map(|(code, _)| code).chain(EIGHT_DIGITS).all(|code| CHARGED.contains(code)));
     }
 
     #[test]

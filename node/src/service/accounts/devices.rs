@@ -20,7 +20,7 @@ use crate::service::{Service, linearizable};
 const ACCOUNTS_MAX: usize = 4;
 
 /// Separates the accounts' credentials in the device cookie.
-const BETWEEN: &str = ".";
+const SEPARATOR: &str = ".";
 
 /// Locks for the addresses whose passwords unknown devices try at this node. Attempts run one after the other, so that concurrent ones
 /// cannot exceed the limit.
@@ -45,12 +45,12 @@ impl Service {
         let new = self.credentials.draw(Kind::Device, Named { user, object: version.into() });
         let others = self.owner_of_device(known.unwrap_or_default()).filter(|(_, named)| named.user != user).map(|(mark, _)| mark);
         let marks: Vec<&str> = std::iter::once(new.as_str()).chain(others).take(ACCOUNTS_MAX).collect();
-        marks.join(BETWEEN)
+        marks.join(SEPARATOR)
     }
 
     /// The accounts that a device is known for, with their credentials. The latest is first.
     pub(super) fn owner_of_device<'a>(&'a self, device: &'a str) -> impl Iterator<Item = (&'a str, Named)> {
-        let marks = device.split(BETWEEN).take(ACCOUNTS_MAX);
+        let marks = device.split(SEPARATOR).take(ACCOUNTS_MAX);
         marks.filter_map(|mark| Some((mark, self.credentials.read(Kind::Device, mark)?)))
     }
 

@@ -61,11 +61,11 @@ impl Service {
     pub(super) async fn key_holder(&self, cx: Context, text: &str) -> BackendResult<Option<(Caller, Scopes)>> {
         let Some(named) = self.credentials.read(Kind::Key, text) else { return Ok(None) };
         let (user, secret, now) = (named.user, self.credentials.hash(text), self.clock());
-        let look = |account: Account, applied: Now| {
+        let select = |account: Account, applied: Now| {
             let key = account.key(secret, now.max(applied.clock)).filter(|_| account.erasure.is_none())?;
             Some((Caller { user, role: account.role }, key.scopes))
         };
-        Ok(self.find_in_account(cx, user, look).await?.map(|found| found.value))
+        Ok(self.find_in_account(cx, user, select).await?.map(|found| found.value))
     }
 }
 

@@ -93,8 +93,8 @@ impl Service {
 
     /// Ends one session.
     pub(super) async fn end_session(&self, cx: Context, user: UserId, session: SessionId) -> BackendResult<Written<()>> {
-        let look = |account: Account, _| account.sessions.iter().any(|known| known.id == session).then_some(());
-        self.find_in_account(cx, user, look).await?.ok_or(Failure::NotFound("session"))?;
+        let select = |account: Account, _| account.sessions.iter().any(|known| known.id == session).then_some(());
+        self.find_in_account(cx, user, select).await?.ok_or(Failure::NotFound("session"))?;
         let command = AccountCommand::Session { user, command: SessionCommand::End { session } };
         let applied = self.write_account(cx, user, &command).await?;
         match applied.outcome {

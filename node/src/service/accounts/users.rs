@@ -70,19 +70,19 @@ impl Service {
         Ok(self.ask_user(linearizable(cx), user).account(user).await?.value.0)
     }
 
-    /// Like [`Service::find`], for a part of an account in any shard. `look` also gets the times of its group.
+    /// Like [`Service::find`], for a part of an account in any shard. `select` also gets the times of its group.
     pub async fn find_in_account<T>(
         &self,
         cx: Context,
         user: UserId,
-        look: impl Fn(Account, Now) -> Option<T>,
+        select: impl Fn(Account, Now) -> Option<T>,
     ) -> BackendResult<Option<Read<T>>> {
-        let look = |(account, now): (Option<Account>, Now)| look(account?, now);
-        let found = some(self.ask_user(cx, user).account(user).await?.map(look));
+        let select = |(account, now): (Option<Account>, Now)| select(account?, now);
+        let found = some(self.ask_user(cx, user).account(user).await?.map(select));
         if found.is_some() || cx.freshness == Freshness::Linearizable {
             return Ok(found);
         }
-        Ok(some(self.ask_user(linearizable(cx), user).account(user).await?.map(look)))
+        Ok(some(self.ask_user(linearizable(cx), user).account(user).await?.map(select)))
     }
 
     /// The caller's own account, if the password is right. An attacker with a stolen session may be guessing. Wrong passwords are counted

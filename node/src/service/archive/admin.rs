@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    ArchiveAdmin, ArchiveCheck, ArchiveStatus, ArchivedEvent, BackendResult, Context, Failure, Measure, MissingFile, Revision, Written,
+    ArchiveAdmin, ArchiveCheck, ArchiveStatus, ArchivedEvent, BackendResult, Context, Failure, Metric, MissingFile, Revision, Written,
 };
 use boxoffice_api::wire::Text;
 use boxoffice_ledger::ids::EventId;
@@ -126,17 +126,17 @@ impl Service {
         Ok(Written { value: ArchivedEvent { event: Text(event), archived: file.is_some(), file }, revision, replayed: false })
     }
 
-    pub fn of_archive(&self) -> Vec<Measure> {
+    pub fn of_archive(&self) -> Vec<Metric> {
         let (counters, cache) = (&self.archive.files.counters, &self.archive.files.orders);
         let missing = self.missing_files().into_iter().filter(|listed| listed.is_needed).count();
         vec![
-            Measure::gauge("archive_events", "Events that are archived", archived_count(&self.all_stubs()) as f64),
-            Measure::gauge("archive_files_missing", "Archived events whose file this node lacks, or has damaged", missing as f64),
-            Measure::counter("archive_files_repaired", "Archive files that this node fetched again", counters.repairs.load(Relaxed)),
-            Measure::counter("archive_loads", "Archived events that this node loaded from their files", counters.loads.load(Relaxed)),
-            Measure::counter("archive_failures", "Failures to archive, recall or decode an event", counters.failures.load(Relaxed)),
-            Measure::gauge("archive_cache_bytes", "Size of the cache of past orders on disk", cache.bytes.load(Relaxed) as f64),
-            Measure::counter("archive_cache_resets", "Deletions of that cache, because it was full or failed", cache.resets.load(Relaxed)),
+            Metric::gauge("archive_events", "Events that are archived", archived_count(&self.all_stubs()) as f64),
+            Metric::gauge("archive_files_missing", "Archived events whose file this node lacks, or has damaged", missing as f64),
+            Metric::counter("archive_files_repaired", "Archive files that this node fetched again", counters.repairs.load(Relaxed)),
+            Metric::counter("archive_loads", "Archived events that this node loaded from their files", counters.loads.load(Relaxed)),
+            Metric::counter("archive_failures", "Failures to archive, recall or decode an event", counters.failures.load(Relaxed)),
+            Metric::gauge("archive_cache_bytes", "Size of the cache of past orders on disk", cache.bytes.load(Relaxed) as f64),
+            Metric::counter("archive_cache_resets", "Deletions of that cache, because it was full or failed", cache.resets.load(Relaxed)),
         ]
     }
 }

@@ -39,10 +39,10 @@ impl Service {
         &self,
         cx: Context,
         event: EventId,
-        look: impl Fn(&SeatLedger) -> Option<T>,
+        select: impl Fn(&SeatLedger) -> Option<T>,
     ) -> BackendResult<Option<Read<T>>> {
-        let look = |ledger: &SeatLedger| look(ledger).map(Some).or_else(|| ledger.stubs().archived(event).map(|_| None));
-        match self.find(cx, self.seats(event)?, look).await? {
+        let select = |ledger: &SeatLedger| select(ledger).map(Some).or_else(|| ledger.stubs().archived(event).map(|_| None));
+        match self.find(cx, self.seats(event)?, select).await? {
             Some(Read { value: Some(value), revision, age_ms }) => Ok(Some(Read { value, revision, age_ms })),
             Some(Read { value: None, revision, .. }) => Err(Failure::Rejected(Rejection::Archived, revision)),
             None => Ok(None),
@@ -52,10 +52,10 @@ impl Service {
     /// A copy of an event's sale, so that iterating over it does not delay apply. An archived event is loaded from its file, so this is not
     /// for anonymous callers.
     pub async fn frozen_sale(&self, cx: Context, event: EventId) -> BackendResult<Read<Arc<EventSale>>> {
-        let look = |ledger: &SeatLedger| {
+        let select = |ledger: &SeatLedger| {
             ledger.frozen(event).map(Stored::InMemory).or_else(|| ledger.stubs().archived(event).cloned().map(Stored::Archived))
         };
-        let Read { value, revision, age_ms } = self.find(cx, self.seats(event)?, look).await?.ok_or(Failure::NotFound("event"))?;
+        let Read { value, revision, age_ms } = self.find(cx, self.seats(event)?, select).await?.ok_or(Failure::NotFound("event"))?;
         let value = match value {
             Stored::InMemory(sale) => sale,
             Stored::Archived(stub) => self.load(cx, &stub).await?,
@@ -67,11 +67,11 @@ impl Service {
     /// order needs the file, and must know if that is lost.
     pub async fn order_of_event(&self, cx: Context, event: EventId, order: OrderId) -> BackendResult<Option<FoundOrder>> {
         let found = |sale: &EventSale| Some(FoundOrder { event, currency: sale.terms().currency, order: sale.order(order)?.order });
-        let look = |ledger: &SeatLedger| match ledger.stubs().archived(event) {
+        let select = |ledger: &SeatLedger| match ledger.stubs().archived(event) {
             Some(stub) => Stored::Archived(stub.clone()),
             None => Stored::InMemory(ledger.event(event).and_then(found)),
         };
-        match self.read(cx, self.seats(event)?, look).await?.value {
+        match self.read(cx, self.seats(event)?, select).await?.value {
             Stored::InMemory(found) => Ok(found),
             Stored::Archived(stub) => Ok(found(&*self.load(cx, &stub).await?)),
         }
@@ -84,7 +84,7 @@ impl Service {
         let mut searched = Vec::new();
         // Another node may have just created the order, so a quorum confirms that it does not exist.
         for freshness in [cx.freshness, Freshness::Linearizable] {
-            let look = |ledger: &SeatLedger| {
+            let select = |ledger: &SeatLedger| {
                 let found = ledger.events().find_map(|sale| Some((sale, sale.order(order)?.order)));
                 if let Some((sale, order)) = found {
                     return Stored::InMemory(FoundOrder { event: sale.id(), currency: sale.terms().currency, order });
@@ -92,7 +92,7 @@ impl Service {
                 let is_candidate = |stub: &&Stub| !searched.contains(&stub.file.id);
                 Stored::Archived(ledger.stubs().covering(order).filter(is_candidate).cloned().collect::<Vec<_>>())
             };
-            let Read { value, revision, age_ms } = self.read(Context { freshness, ..cx }, seats, look).await?;
+            let Read { value, revision, age_ms } = self.read(Context { freshness, ..cx }, seats, select).await?;
             let found = match value {
                 Stored::InMemory(found) => Some(found),
                 Stored::Archived(mut stubs) => {

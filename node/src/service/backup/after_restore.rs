@@ -11,12 +11,12 @@ use futures::future::join_all;
 use futures::{StreamExt, TryStreamExt, stream};
 
 use crate::payments::{NoResponse, ProviderPayment, ProviderStatus};
-use crate::service::payments::provider_reports::Later;
+use crate::service::payments::provider_reports::RetryReason;
 use crate::service::payments::reconcile::StepOutcome;
 use crate::service::{Service, context_of_system, linearizable};
 
 /// Concurrent calls to the provider, for each group.
-const AT_ONCE: usize = 32;
+const CONCURRENCY: usize = 32;
 /// How long a group may take for its open payments.
 const GROUP_TIME: Duration = Duration::from_secs(300);
 /// How far the provider's clock may be behind ours, in seconds.
@@ -76,7 +76,7 @@ impl Service {
         let later = self.payments.created_since(since_s).await.map_err(|NoResponse| "the payment provider does not list its payments")?;
         let mut settled = Settled { asked: asked + later.len() as u64, returned: 0 };
         let ended: Vec<bool> = stream::iter(later.into_iter().map(|payment| self.return_if_unknown(payment)))
-            .buffer_unordered(AT_ONCE)
+            .buffer_unordered(CONCURRENCY)
             .try_collect()
             .await
             .map_err(|NoResponse| "the payment provider does not respond to queries about payments after the restored time")?;
@@ -87,7 +87,7 @@ impl Service {
     pub async fn reconcile_open(&self, attempts: Vec<OpenAttempt>) -> Result<(), NoResponse> {
         let responded = |step: StepOutcome| if step == StepOutcome::NoResponse { Err(NoResponse) } else { Ok(()) };
         let attempts = stream::iter(attempts.into_iter().map(|open| async move { responded(self.reconcile(&open).await) }));
-        attempts.buffer_unordered(AT_ONCE).try_collect().await
+        attempts.buffer_unordered(CONCURRENCY).try_collect().await
     }
 
     /// Voids or refunds a payment, if the restored state does not have it. Returns whether there was any money to return.
@@ -96,7 +96,7 @@ impl Service {
         match self.known_attempt(origin).await {
             Ok(None) => {}
             // The payment worker handles a known payment. An event was settled before it was archived.
-            Ok(Some(_)) | Err(Later::FileLost) => return Ok(false),
+            Ok(Some(_)) | Err(RetryReason::FileLost) => return Ok(false),
             Err(_) => return Err(NoResponse),
         }
         match status {

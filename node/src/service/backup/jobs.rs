@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    BackendResult, BackupStatus, BackupView, Backups, Context, Failure, Measure, Read, RecoveryView, Sample, WriteContext, Written,
+    BackendResult, BackupStatus, BackupView, Backups, Context, Failure, Metric, Read, RecoveryView, Sample, WriteContext, Written,
 };
 use boxoffice_api::wire::{Rfc3339, Text};
 use boxoffice_cluster_config::groups::CATALOG;
@@ -136,19 +136,19 @@ impl Service {
     }
 
     /// The metrics of backups.
-    pub fn of_backups(&self) -> Vec<Measure> {
+    pub fn of_backups(&self) -> Vec<Metric> {
         let now = self.backup.status.now();
         let last = self.replicas.catalog.read().backup_status().last.clone();
         let since = |at_us: u64| self.clock().0.saturating_sub(at_us) as f64 / 1e6;
         // No sample while there is no value.
         let known = |name, help, value: Option<f64>| {
-            Measure::gauges(name, help, value.map(|value| Sample { labels: Vec::new(), value }).into_iter().collect())
+            Metric::gauges(name, help, value.map(|value| Sample { labels: Vec::new(), value }).into_iter().collect())
         };
         let added = now.chain.is_some();
         vec![
-            Measure::counter("backup_failures", "Full backups and rounds that failed on this node", now.failures),
-            Measure::gauge("backup_exists", "1 if a complete full backup exists", f64::from(u8::from(last.is_some()))),
-            Measure::gauge("backup_duration_seconds", "Duration of this node's last full backup", now.took_ms as f64 / 1e3),
+            Metric::counter("backup_failures", "Full backups and rounds that failed on this node", now.failures),
+            Metric::gauge("backup_exists", "1 if a complete full backup exists", f64::from(u8::from(last.is_some()))),
+            Metric::gauge("backup_duration_seconds", "Duration of this node's last full backup", now.took_ms as f64 / 1e3),
             known("backup_age_seconds", "Age of the last complete full backup", last.map(|last| since(last.started_at.0))),
             known("backup_size_bytes", "Size of the backup that this node writes to", added.then_some(now.bytes as f64)),
             known(

@@ -35,7 +35,7 @@ use crate::service::workers::{context, leads_catalog, write};
 use crate::service::{Service, blocking_messages, linearizable};
 
 /// How often to check whether something is due.
-const LOOK: Duration = Duration::from_millis(500);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// How long a new leader waits at most before its first round, so that a very short leadership makes no backup.
 const SETTLED: Duration = Duration::from_secs(5);
 /// Pause after a failure.
@@ -53,7 +53,7 @@ struct LeaderState {
     target: Option<Target>,
     chain: Option<Chain>,
     /// Whether it has looked for an existing backup to extend.
-    has_looked: bool,
+    has_checked: bool,
     /// The existing backup cannot be extended, so a full one is needed.
     is_broken: bool,
     images: HashSet<MediaHash>,
@@ -80,11 +80,11 @@ async fn watch_dir(service: &Service) {
     let jobs = &service.backup;
     let Some(dir) = jobs.config.dir.as_ref().filter(|_| jobs.config.enabled) else { return };
     loop {
-        tokio::time::sleep(LOOK).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
         let Some(cluster_id) = service.cluster_id() else { continue };
         let paths = (dir.clone(), jobs.data_dir.clone());
-        let look = move || disk::claim(&paths.0, &paths.1, cluster_id).map(|()| disk::is_own(&paths.0, &paths.1));
-        let Ok(found) = tokio::task::spawn_blocking(look).await else { continue };
+        let claim_disk = move || disk::claim(&paths.0, &paths.1, cluster_id).map(|()| disk::is_own(&paths.0, &paths.1));
+        let Ok(found) = tokio::task::spawn_blocking(claim_disk).await else { continue };
         let (is_own, failure) = (matches!(found, Ok(true)), found.err().map(|error| format!("{error:#}")));
         let before = jobs.status.now();
         if let Some(error) = failure.as_ref().filter(|_| before.dir_failure.is_none()) {
@@ -101,7 +101,7 @@ async fn watch_dir(service: &Service) {
 async fn lead(service: Arc<Service>) {
     let mut duty = LeaderState::default();
     loop {
-        tokio::time::sleep(LOOK).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
         keep_log(&service);
         if !leads_catalog(&service) {
             if duty.next.is_some() {
@@ -178,7 +178,7 @@ impl LeaderState {
             let is_there = target.has(&name::manifest(chain.backup)).await?;
             anyhow::ensure!(is_there, "{} has disappeared from {}", chain.backup, target.location());
         }
-        if self.chain.is_none() && !self.has_looked {
+        if self.chain.is_none() && !self.has_checked {
             self.find_resumable(service).await?;
         }
         let every_us = u64::from(service.backup.config.interval_hours) * 3_600_000_000;
@@ -200,7 +200,7 @@ impl LeaderState {
                 Err(error) => tracing::error!(backup = %newest.backup, %error, "newest backup unreadable, making another"),
             }
         }
-        self.has_looked = true;
+        self.has_checked = true;
         publish_progress(service, self.chain.as_ref());
         Ok(())
     }
@@ -267,7 +267,7 @@ impl LeaderState {
         let missing = add_lists(service, target, backup).await?;
         let made = begun.complete(target, &cut_with_files(service, target, &mut self.archive_files).await?).await?;
         add_images(service, target, &mut self.images).await?;
-        (self.chain, self.is_broken, self.has_looked) = (Some(made), false, true);
+        (self.chain, self.is_broken, self.has_checked) = (Some(made), false, true);
         self.publish(service).await;
         if let Some(event) = missing {
             anyhow::bail!("the backup lacks the join list of {event}, so older backups are kept; create another one");
@@ -294,7 +294,7 @@ impl LeaderState {
             tracing::error!("log no longer reaches back to the newest backup, making a full backup");
         }
         // The next round reads from the target how far the backup is, and which images it has. It may be another disk by then.
-        (self.target, self.chain, self.has_looked) = (None, None, self.is_broken);
+        (self.target, self.chain, self.has_checked) = (None, None, self.is_broken);
         (self.images, self.archive_files) = Default::default();
         tracing::error!("backup failed: {error:#}");
         service.backup.status.change(|now| {
@@ -375,8 +375,8 @@ fn publish_progress(service: &Service, chain: Option<&Chain>) {
 /// Records the result of a full backup in the catalog.
 async fn record_result(service: &Service, note: BackupNote) {
     let backup = note.backup;
-    let told = CatalogCommand::BackupStatus(BackupCommand::Note(note));
-    if write::<CatalogLedger>(service, CATALOG, &told).await.is_err() {
+    let record_note = CatalogCommand::BackupStatus(BackupCommand::Note(note));
+    if write::<CatalogLedger>(service, CATALOG, &record_note).await.is_err() {
         tracing::warn!(%backup, "failed to record the result of a backup");
     }
 }

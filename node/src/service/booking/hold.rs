@@ -55,12 +55,12 @@ impl Booking for Service {
     }
 
     async fn get_hold(&self, cx: Context, caller: Caller, event: EventId, hold: HoldId) -> BackendResult<Read<HoldView>> {
-        let look = |ledger: &SeatLedger| {
+        let select = |ledger: &SeatLedger| {
             let hold = ledger.hold(event, hold)?;
             let payment = hold.order.and_then(|order| ledger.order(event, order)).and_then(|view| progress(&view.order));
             Some(HoldView { hold, payment })
         };
-        let found = self.find(cx, self.seats(event)?, look).await?;
+        let found = self.find(cx, self.seats(event)?, select).await?;
         found.filter(|found| found.value.hold.user == caller.user).ok_or(Failure::NotFound("hold"))
     }
 
@@ -74,12 +74,12 @@ impl Booking for Service {
         let WriteContext { cx, caller, request } = write;
         check_same_slot(event, hold)?;
         // A type keeps its number for ever, so any replica that knows the name will do.
-        let look = |catalog: &CatalogLedger| {
+        let select = |catalog: &CatalogLedger| {
             let terms = &catalog.event(event)?.terms;
             let number = |name: &Option<String>| name.as_deref().map_or(Some(None), |name| terms.type_named(name).map(Some));
             Some((terms.currency, names.iter().map(number).collect::<Option<Vec<_>>>()?))
         };
-        let found = self.find(cx, &self.replicas.catalog, look).await?;
+        let found = self.find(cx, &self.replicas.catalog, select).await?;
         let unknown = || invalid("/ticket_types", "no_such_type", "must have names from the event's ticket_types, or null");
         let (currency, types) = found.ok_or_else(unknown)?.value;
         let command = SeatCommand::SetTypes { request, event, hold, user: caller.user, types, bounds: self.payable_totals(currency) };
@@ -200,8 +200,8 @@ impl Service {
 
     /// Limits on this caller's hold that do not follow from the event's terms.
     pub(super) async fn hold_bounds(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<HoldBounds> {
-        let look = |catalog: &CatalogLedger| catalog.event(event).map(|event| (event.sales_end(), event.terms.currency));
-        let (end, currency) = self.find(cx, &self.replicas.catalog, look).await?.ok_or(Failure::NotFound("event"))?.value;
+        let select = |catalog: &CatalogLedger| catalog.event(event).map(|event| (event.sales_end(), event.terms.currency));
+        let (end, currency) = self.find(cx, &self.replicas.catalog, select).await?.ok_or(Failure::NotFound("event"))?.value;
         let is_confirmed = self.email_confirmed(cx, caller).await?;
         let origin = cx.from.filter(|_| is_confirmed.is_some()).map(|address| self.credentials.origin(address));
         Ok(HoldBounds { sales_end: Some(end), origin, is_confirmed: is_confirmed == Some(true), ..self.payable_totals(currency) })

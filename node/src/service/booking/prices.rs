@@ -64,12 +64,12 @@ impl Service {
         &self,
         cx: Context,
         event: EventId,
-        look: impl Fn(&EventSale) -> Option<T>,
+        select: impl Fn(&EventSale) -> Option<T>,
         what: &'static str,
     ) -> BackendResult<Read<T>> {
         let found = self.find_in_memory(cx, event, |ledger| ledger.frozen(event)).await?;
         let Read { value: sale, revision, age_ms } = found.ok_or(Failure::NotFound("event"))?;
-        Ok(Read { value: look(&sale).ok_or(Failure::NotFound(what))?, revision, age_ms })
+        Ok(Read { value: select(&sale).ok_or(Failure::NotFound(what))?, revision, age_ms })
     }
 }
 

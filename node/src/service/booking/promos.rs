@@ -78,11 +78,11 @@ impl Service {
         cx: Context,
         event: EventId,
         applied: &Applied<SeatOutcome>,
-        look: impl Fn(&EventSale) -> Option<T>,
+        select: impl Fn(&EventSale) -> Option<T>,
     ) -> BackendResult<T> {
         let fresh = Context { freshness: Freshness::AtLeast(applied.revision), ..cx };
         let sale = self.frozen_sale(fresh, event).await.map_err(|_| Failure::Unknown)?;
-        look(&sale.value).ok_or(Failure::Unknown)
+        select(&sale.value).ok_or(Failure::Unknown)
     }
 
     /// Reads the sale of an event that the caller may manage.
@@ -92,13 +92,13 @@ impl Service {
         caller: Caller,
         event: EventId,
         what: &'static str,
-        look: impl Fn(&EventSale) -> Option<T>,
+        select: impl Fn(&EventSale) -> Option<T>,
     ) -> BackendResult<Read<T>> {
         self.own_event(cx, caller, event).await?;
         // Another node may have just created the item, so confirm its absence with a quorum.
         for freshness in [cx.freshness, Freshness::Linearizable] {
             let Read { value: sale, revision, age_ms } = self.frozen_sale(Context { freshness, ..cx }, event).await?;
-            if let Some(value) = look(&sale) {
+            if let Some(value) = select(&sale) {
                 return Ok(Read { value, revision, age_ms });
             }
         }

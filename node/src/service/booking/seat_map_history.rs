@@ -24,7 +24,7 @@ use crate::service::catalog::events::invalid;
 const READ_BYTES: usize = 1024 * 1024;
 const READS_MAX: usize = 64;
 /// Changes are published right after they are applied. This is how often that is checked.
-const LOOK_AGAIN: Duration = Duration::from_millis(1);
+const POLL_INTERVAL: Duration = Duration::from_millis(1);
 
 /// The previous states in the first changes after an index.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -51,7 +51,7 @@ impl Service {
             if Instant::now() > cx.deadline {
                 return Err(Failure::Overloaded(1_000));
             }
-            tokio::time::sleep(LOOK_AGAIN).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
         let (feed, applied) = (self.feed.clone(), now.index);
         let read = move || before(feed.journal(), id, group, revision.index, applied);

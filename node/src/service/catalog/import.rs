@@ -27,7 +27,7 @@ use crate::service::{Service, audited, refused};
 pub use names::Names;
 
 /// Concurrent commands.
-const AT_ONCE: usize = 256;
+const CONCURRENCY: usize = 256;
 
 /// The result of storing an object.
 enum Put {
@@ -232,7 +232,7 @@ impl Import<'_> {
             let command = CatalogCommand::Audited(audited(cx, caller, command));
             service.write::<CatalogLedger>(cx, CATALOG, &command).await
         };
-        let applied: Vec<_> = stream::iter(commands).map(put).buffered(AT_ONCE).try_collect().await?;
+        let applied: Vec<_> = stream::iter(commands).map(put).buffered(CONCURRENCY).try_collect().await?;
         let mut puts = Vec::with_capacity(applied.len());
         for applied in applied {
             if applied.revision.index > self.revision.index {

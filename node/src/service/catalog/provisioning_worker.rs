@@ -17,7 +17,7 @@ use crate::service::workers::{PAUSE, context, leads_catalog, wait_for_work, writ
 use crate::service::{Service, linearizable};
 
 /// Events that are set up concurrently.
-const AT_ONCE: usize = 128;
+const CONCURRENCY: usize = 128;
 /// Events that are read from the catalog at a time.
 const ROUND: usize = 1_024;
 const NO_QUORUM: &str = "its group has no quorum";
@@ -34,7 +34,7 @@ pub async fn run(service: Arc<Service>) {
                 break;
             }
             last = end;
-            let failed = stream::iter(waiting).map(|event| provision_or_warn(&service, event)).buffer_unordered(AT_ONCE);
+            let failed = stream::iter(waiting).map(|event| provision_or_warn(&service, event)).buffer_unordered(CONCURRENCY);
             if failed.fold(false, |some, failed| async move { some || failed }).await {
                 tokio::time::sleep(PAUSE).await;
             }

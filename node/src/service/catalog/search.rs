@@ -19,7 +19,7 @@ use super::events::bad_cursor;
 use crate::service::{MIN_REVISION_WAIT, Service};
 
 /// When to retry a search that failed, in milliseconds.
-const AGAIN_MS: u64 = 1000;
+const RETRY_AFTER_MS: u64 = 1000;
 
 #[async_trait]
 impl Search for Service {
@@ -78,7 +78,7 @@ impl Service {
             }
             let deadline = cx.deadline.min(Instant::now() + MIN_REVISION_WAIT);
             if !self.catalog.search.wait_for(index, deadline).await {
-                return Err(Failure::Overloaded(AGAIN_MS));
+                return Err(Failure::Overloaded(RETRY_AFTER_MS));
             }
         }
         let lag = self.catalog.search.lag(revision.index);
@@ -153,9 +153,9 @@ fn index_query(query: &SearchQuery, now: Timestamp) -> search::Query {
 
 /// Queries the index on a blocking thread.
 async fn blocking<T: Send + 'static>(ask: impl FnOnce() -> Result<T, search::SearchError> + Send + 'static) -> BackendResult<T> {
-    let reply = tokio::task::spawn_blocking(ask).await.map_err(|_| Failure::Overloaded(AGAIN_MS))?;
+    let reply = tokio::task::spawn_blocking(ask).await.map_err(|_| Failure::Overloaded(RETRY_AFTER_MS))?;
     reply.map_err(|error| {
         tracing::error!(%error, "search failed");
-        Failure::Overloaded(AGAIN_MS)
+        Failure::Overloaded(RETRY_AFTER_MS)
     })
 }

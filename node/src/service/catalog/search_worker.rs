@@ -25,16 +25,16 @@ use crate::service::workers::{PAUSE, wait_for_work};
 
 /// Minimum time between two commits. It grows with the duration of the last commit, so that many changes are written in few large commits,
 /// but an event can always be found within a second.
-const COMMITS_APART: Duration = Duration::from_millis(100);
-const COMMITS_APART_MAX: Duration = Duration::from_millis(300);
+const COMMIT_INTERVAL: Duration = Duration::from_millis(100);
+const COMMIT_INTERVAL_MAX: Duration = Duration::from_millis(300);
 /// Minimum time between two commits that only have sales figures.
-const FIGURES_APART: Duration = Duration::from_secs(5);
+const FIGURES_INTERVAL: Duration = Duration::from_secs(5);
 /// Maximum number of events per commit.
 const COMMIT_EVENTS_MAX: usize = 5_000;
 /// With more differences than this, the index is rebuilt.
 const DIFFERENCES_MAX: usize = 20_000;
 /// Events that are read under one lock of the catalog.
-const LOOK_EVENTS: usize = 1_000;
+const EVENTS_PER_LOCK: usize = 1_000;
 /// After this many failures in a row the index is rebuilt, because its files may be damaged.
 const FAILURES_MAX: u32 = 10;
 /// How long a restarted node waits for its catalog to reach the position of its index.
@@ -45,7 +45,7 @@ type Indexed = BTreeMap<u128, Fingerprints>;
 
 struct Indexer {
     service: Arc<Service>,
-    told: Indexed,
+    indexed: Indexed,
     /// Events of which only sales figures changed.
     owed: BTreeSet<EventId>,
     figures_at: Instant,
@@ -60,7 +60,7 @@ pub async fn run(service: Arc<Service>) {
         waker().await;
     }
     let mut indexer =
-        Indexer { service: Arc::clone(&service), told: Indexed::new(), owed: BTreeSet::new(), figures_at: started, failures: 0 };
+        Indexer { service: Arc::clone(&service), indexed: Indexed::new(), owed: BTreeSet::new(), figures_at: started, failures: 0 };
     let mut everything = true;
     loop {
         // Read the position before the catalog: the index may have newer changes than its position says, but must not lack any.
@@ -74,7 +74,7 @@ pub async fn run(service: Arc<Service>) {
                 service.catalog.search.mark_caught_up(position, looked);
                 if wrote {
                     let took = looked.elapsed();
-                    tokio::time::sleep((2 * took).clamp(COMMITS_APART, COMMITS_APART_MAX)).await;
+                    tokio::time::sleep((2 * took).clamp(COMMIT_INTERVAL, COMMIT_INTERVAL_MAX)).await;
                 }
             }
             Err(error) => {
@@ -100,7 +100,7 @@ impl Indexer {
         }
         let (mut upserts, mut deletes) = (Vec::new(), Vec::new());
         for id in events {
-            match (document(&self.service, id), self.told.get(&id.0)) {
+            match (document(&self.service, id), self.indexed.get(&id.0)) {
                 (None, None) => {}
                 (None, Some(_)) => deletes.push(id.0),
                 (Some(now), Some(then)) if now.fingerprints().content == then.content => {
@@ -111,12 +111,12 @@ impl Indexer {
                 (Some(now), _) => upserts.push(now),
             }
         }
-        let due = self.figures_at.elapsed() >= FIGURES_APART;
+        let due = self.figures_at.elapsed() >= FIGURES_INTERVAL;
         if upserts.is_empty() && deletes.is_empty() && (self.owed.is_empty() || !due) {
             return Ok(false);
         }
         let figures: Vec<EventId> = self.owed.iter().copied().take(COMMIT_EVENTS_MAX).collect();
-        upserts.extend(figures.iter().filter_map(|id| document(&self.service, *id)).filter(|event| self.told.contains_key(&event.id)));
+        upserts.extend(figures.iter().filter_map(|id| document(&self.service, *id)).filter(|event| self.indexed.contains_key(&event.id)));
         self.owed.retain(|id| figures.last().is_some_and(|last| id > last));
         self.figures_at = Instant::now();
         self.write(upserts, deletes, position).await?;
@@ -133,24 +133,24 @@ impl Indexer {
         }
         let service = Arc::clone(&self.service);
         let compared = tokio::task::spawn_blocking(move || -> Result<_, SearchError> {
-            let told: Indexed = index.fingerprints()?.into_iter().collect();
-            let mut gone: BTreeSet<u128> = told.keys().copied().collect();
+            let indexed: Indexed = index.fingerprints()?.into_iter().collect();
+            let mut gone: BTreeSet<u128> = indexed.keys().copied().collect();
             let mut upserts = Vec::new();
             for event in documents(&service) {
                 gone.remove(&event.id);
-                if told.get(&event.id) != Some(&event.fingerprints()) {
+                if indexed.get(&event.id) != Some(&event.fingerprints()) {
                     upserts.push(event);
                 }
                 if upserts.len() > DIFFERENCES_MAX {
                     return Ok(None);
                 }
             }
-            Ok(Some((told, upserts, gone.into_iter().collect::<Vec<_>>())))
+            Ok(Some((indexed, upserts, gone.into_iter().collect::<Vec<_>>())))
         });
         match joined(compared).await? {
             None => self.build(position).await,
-            Some((told, upserts, deletes)) => {
-                self.told = told;
+            Some((indexed, upserts, deletes)) => {
+                self.indexed = indexed;
                 let wrote = !upserts.is_empty() || !deletes.is_empty();
                 if wrote {
                     self.write(upserts, deletes, position).await?;
@@ -164,14 +164,14 @@ impl Indexer {
     async fn build(&mut self, position: u64) -> Result<bool, SearchError> {
         let service = Arc::clone(&self.service);
         let built = tokio::task::spawn_blocking(move || -> Result<Indexed, SearchError> {
-            let mut told = Indexed::new();
+            let mut indexed = Indexed::new();
             let events = documents(&service).inspect(|event| {
-                told.insert(event.id, event.fingerprints());
+                indexed.insert(event.id, event.fingerprints());
             });
             service.catalog.search.index.replace(events, position)?;
-            Ok(told)
+            Ok(indexed)
         });
-        self.told = joined(built).await?;
+        self.indexed = joined(built).await?;
         Ok(true)
     }
 
@@ -190,9 +190,9 @@ impl Indexer {
             index.apply(upserts, deletes, position)
         });
         joined(written).await?;
-        self.told.extend(prints);
+        self.indexed.extend(prints);
         for id in gone {
-            self.told.remove(&id);
+            self.indexed.remove(&id);
         }
         Ok(())
     }
@@ -209,8 +209,8 @@ fn documents(service: &Service) -> impl Iterator<Item = EventDoc> + '_ {
         let ids: Vec<EventId> = {
             let catalog = service.replicas.catalog.read();
             match last {
-                None => catalog.events().take(LOOK_EVENTS).map(|event| event.id).collect(),
-                Some(last) => catalog.events_after(last).take(LOOK_EVENTS).map(|event| event.id).collect(),
+                None => catalog.events().take(EVENTS_PER_LOCK).map(|event| event.id).collect(),
+                Some(last) => catalog.events_after(last).take(EVENTS_PER_LOCK).map(|event| event.id).collect(),
             }
         };
         last = ids.last().copied();

@@ -188,11 +188,11 @@ impl Service {
     async fn is_in_scope(&self, cx: Context, scope: &Scope<'_>, event: EventId) -> BackendResult<bool> {
         let Some(user) = scope.owner else { return Ok(true) };
         let reader = Caller { user, role: Role::Coordinator };
-        let look = |catalog: &CatalogLedger| catalog.event(event).map(|event| event.owner);
-        if let Some(known) = look(&self.replicas.catalog.read()) {
+        let select = |catalog: &CatalogLedger| catalog.event(event).map(|event| event.owner);
+        if let Some(known) = select(&self.replicas.catalog.read()) {
             return Ok(self.manages(reader, Some(known)));
         }
-        let found = self.find(cx, &self.replicas.catalog, look).await?;
+        let found = self.find(cx, &self.replicas.catalog, select).await?;
         Ok(found.is_some_and(|found| self.manages(reader, Some(found.value))))
     }
 }

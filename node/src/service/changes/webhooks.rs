@@ -49,7 +49,7 @@ impl WebhookAdmin for Service {
             disabled_at: None,
             version: 0,
             set_at: Timestamp(0),
-            untold: None,
+            unnotified: None,
         };
         let after = self.change_ranges(cx, self.followable_groups().collect()).await?.into_iter().map(|(_, newest)| newest).collect();
         let applied = self.put_webhook(cx, request, webhook, after).await?;
@@ -58,21 +58,21 @@ impl WebhookAdmin for Service {
 
     async fn webhooks(&self, cx: Context, caller: Caller) -> BackendResult<Read<Vec<WebhookView>>> {
         check_role(caller, Role::Coordinator)?;
-        let look = |catalog: &CatalogLedger| {
+        let select = |catalog: &CatalogLedger| {
             catalog.webhooks().all().filter(|hook| may_use(hook, caller)).map(|hook| view(catalog, hook)).collect()
         };
-        let Read::<Vec<WebhookView>> { value, revision, age_ms } = self.read(cx, &self.replicas.catalog, look).await?;
+        let Read::<Vec<WebhookView>> { value, revision, age_ms } = self.read(cx, &self.replicas.catalog, select).await?;
         let value = futures::future::try_join_all(value.into_iter().map(|hook| self.effective_webhook(cx, hook))).await?;
         Ok(Read { value, revision, age_ms })
     }
 
     async fn webhook(&self, cx: Context, caller: Caller, id: WebhookId) -> BackendResult<Read<WebhookView>> {
         check_role(caller, Role::Coordinator)?;
-        let look = |catalog: &CatalogLedger| {
+        let select = |catalog: &CatalogLedger| {
             let hook = catalog.webhooks().get(id).filter(|hook| may_use(hook, caller))?;
             Some(view(catalog, hook))
         };
-        let hook = self.find(cx, &self.replicas.catalog, look).await?.ok_or(Failure::NotFound("webhook"))?;
+        let hook = self.find(cx, &self.replicas.catalog, select).await?.ok_or(Failure::NotFound("webhook"))?;
         Ok(Read { value: self.effective_webhook(cx, hook.value).await?, ..hook })
     }
 

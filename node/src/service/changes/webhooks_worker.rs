@@ -29,9 +29,9 @@ use crate::service::Service;
 use crate::service::workers::{PAUSE, context, leads, write};
 
 /// Pause between rounds, so that changes gather.
-const REST: Duration = Duration::from_millis(20);
+const ROUND_PAUSE: Duration = Duration::from_millis(20);
 /// Events whose changes are sent to a webhook concurrently.
-const AT_ONCE: usize = 8;
+const CONCURRENCY: usize = 8;
 /// After this many entries without a matching change a webhook's cursor is moved anyway, so that it stays within the journal.
 const AHEAD_MAX: u64 = 1000;
 /// The pause after the first failure, and the longest one, in milliseconds. Each further failure doubles the pause.
@@ -47,7 +47,7 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
     let ahead = SkipRanges::default();
     loop {
         let _ = tokio::time::timeout(PAUSE, news.changed()).await;
-        tokio::time::sleep(REST).await;
+        tokio::time::sleep(ROUND_PAUSE).await;
         news.borrow_and_update();
         pumps.retain(|_, pump| !pump.is_finished());
         if !leads(&service, group) {
@@ -108,8 +108,8 @@ impl Dispatcher {
                 }
             }
             Ok(Ok(stretch)) => {
-                let told = self.deliver(&stretch.items).await;
-                self.advance_cursor(&stretch.items, told, stretch.next).await;
+                let results = self.deliver(&stretch.items).await;
+                self.advance_cursor(&stretch.items, results, stretch.next).await;
             }
             Ok(Err(gone)) => self.deliver_gap(gone).await,
             // The catalog could not confirm who owns an event.
@@ -124,26 +124,26 @@ impl Dispatcher {
             by_event.entry(event_of(&item.change)).or_default().push(item);
         }
         let events = by_event.into_values().map(|items| async move {
-            let mut told = Vec::new();
+            let mut results = Vec::new();
             for item in items {
                 let name = item.id.to_string();
                 let sent = self.service.call_webhook(&self.webhook, &name, message(item)).await;
                 let taken = sent.is_delivered();
-                told.push(SendResult { id: item.id, delivery: self.delivery(name, kind(&item.change).unwrap_or_default(), sent) });
+                results.push(SendResult { id: item.id, delivery: self.delivery(name, kind(&item.change).unwrap_or_default(), sent) });
                 if !taken {
                     break;
                 }
             }
-            told
+            results
         });
         // Collect first: a lazy iterator of borrowing futures is not `Send`.
         let events: Vec<_> = events.collect();
-        futures::stream::iter(events).buffer_unordered(AT_ONCE).concat().await
+        futures::stream::iter(events).buffer_unordered(CONCURRENCY).concat().await
     }
 
     /// Moves the cursor up to the first change that did not arrive.
-    async fn advance_cursor(&self, items: &[ChangeView], told: Vec<SendResult>, next: ChangeId) {
-        let arrived = |id: ChangeId| told.iter().any(|one| one.id == id && one.delivery.error.is_empty());
+    async fn advance_cursor(&self, items: &[ChangeView], results: Vec<SendResult>, next: ChangeId) {
+        let arrived = |id: ChangeId| results.iter().any(|one| one.id == id && one.delivery.error.is_empty());
         let missing = items.iter().position(|item| !arrived(item.id));
         let to = match missing {
             None => next,
@@ -152,7 +152,7 @@ impl Dispatcher {
         };
         let failures = if to == self.cursor.after { self.cursor.failures } else { 0 };
         let next_try = missing.map(|_| retry_at(self.service.clock(), failures));
-        self.report(to, told.into_iter().map(|one| one.delivery).collect(), next_try).await;
+        self.report(to, results.into_iter().map(|one| one.delivery).collect(), next_try).await;
     }
 
     /// Tells the webhook that some changes are lost, and continues with the oldest one that is available.

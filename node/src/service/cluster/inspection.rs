@@ -19,7 +19,7 @@ use crate::service::{Service, context_of_system};
 static CHECKING: Semaphore = Semaphore::const_new(1);
 
 /// When to retry while another check runs, in milliseconds.
-const AGAIN_MS: u64 = 500;
+const RETRY_AFTER_MS: u64 = 500;
 /// Records that another group compares at a time. It cannot apply entries meanwhile.
 const PAGE: usize = 2_000;
 
@@ -29,7 +29,7 @@ impl Inspection for Service {
         let group = GroupId(group);
         let kind = self.counts.kind(group).ok_or(Failure::NotFound("group"))?;
         let handle = self.group(group)?;
-        let _one = CHECKING.try_acquire().map_err(|_| Failure::Overloaded(AGAIN_MS))?;
+        let _one = CHECKING.try_acquire().map_err(|_| Failure::Overloaded(RETRY_AFTER_MS))?;
         let index = handle.applied();
         let (at, digest, findings) = match kind {
             GroupKind::Catalog => self.check_catalog().await?,
@@ -47,10 +47,10 @@ impl Inspection for Service {
             let entries = handle.entries(from, limit)?.into_iter().map(|entry| describe::entry(kind, entry));
             Ok::<_, boxoffice_raft::entries::EntriesError>(LogPage::new(first, applied, entries.collect()))
         };
-        let page = tokio::task::spawn_blocking(read).await.map_err(|_| Failure::Overloaded(AGAIN_MS))?;
+        let page = tokio::task::spawn_blocking(read).await.map_err(|_| Failure::Overloaded(RETRY_AFTER_MS))?;
         page.map_err(|error| {
             tracing::error!(group, error = &error as &dyn std::error::Error, "failed to read the log");
-            Failure::Overloaded(AGAIN_MS)
+            Failure::Overloaded(RETRY_AFTER_MS)
         })
     }
 }
@@ -112,6 +112,6 @@ impl Service {
     }
 }
 
-async fn elsewhere<T: Send + 'static>(look: impl FnOnce() -> T + Send + 'static) -> BackendResult<T> {
-    tokio::task::spawn_blocking(look).await.map_err(|_| Failure::Overloaded(AGAIN_MS))
+async fn elsewhere<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> BackendResult<T> {
+    tokio::task::spawn_blocking(work).await.map_err(|_| Failure::Overloaded(RETRY_AFTER_MS))
 }

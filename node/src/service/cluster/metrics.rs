@@ -1,6 +1,6 @@
 //! This node's metrics. Values are read on request; counters start with the process.
 
-use boxoffice_api::backend::{Measure, Sample, Values};
+use boxoffice_api::backend::{Metric, Sample, Values};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::level::Level;
@@ -49,7 +49,7 @@ const GROUP_COUNTERS: [(&str, &str, Count); 5] = [
 
 impl Service {
     /// All metrics.
-    pub(super) fn measures(&self) -> Vec<Measure> {
+    pub(super) fn metrics(&self) -> Vec<Metric> {
         let status = self.raft.status();
         let mut all = of_groups(&status.groups);
         all.extend(of_log(&status));
@@ -65,32 +65,32 @@ impl Service {
         all.extend(self.of_archive());
         all.extend(of_process());
         all.push(self.of_certificates());
-        all.push(Measure::gauge("node_is_ready", "1 if `/readyz` reports this node as ready", f64::from(u8::from(self.ready().is_ok()))));
+        all.push(Metric::gauge("node_is_ready", "1 if `/readyz` reports this node as ready", f64::from(u8::from(self.ready().is_ok()))));
         let version =
             Sample { labels: vec![("version", env!("CARGO_PKG_VERSION").to_owned()), ("shard", self.shard.to_string())], value: 1.0 };
-        all.push(Measure::gauges("build_info", "Always 1; the labels contain the running version and the shard", vec![version]));
+        all.push(Metric::gauges("build_info", "Always 1; the labels contain the running version and the shard", vec![version]));
         all
     }
 
     /// Holds and tickets, as this node has applied them.
-    fn of_sales(&self) -> Vec<Measure> {
+    fn of_sales(&self) -> Vec<Metric> {
         let counts = &self.feed.counts;
         let named = |entries: Vec<(&'static str, u64)>| {
             entries.into_iter().map(|(state, value)| Sample { labels: vec![("state", state.to_owned())], value }).collect()
         };
         vec![
-            Measure::counters(
+            Metric::counters(
                 "holds",
                 "Holds by the state that they entered (active: created, extended, or returned from a failed payment)",
                 named(counts.holds()),
             ),
-            Measure::counter("tickets_sold", "Tickets issued", counts.sold()),
-            Measure::counter("tickets_voided", "Tickets voided by a refund or because their event was cancelled", counts.returned()),
+            Metric::counter("tickets_sold", "Tickets issued", counts.sold()),
+            Metric::counter("tickets_voided", "Tickets voided by a refund or because their event was cancelled", counts.returned()),
         ]
     }
 
     /// Remembered requests, by group and table.
-    fn of_requests(&self) -> Vec<Measure> {
+    fn of_requests(&self) -> Vec<Metric> {
         let (mut remembered, mut forgotten) = (Vec::new(), Vec::new());
         let mut add = |group: GroupId, requests: &Requests| {
             for kind in Kind::ALL {
@@ -103,8 +103,8 @@ impl Service {
         self.replicas.events.iter().for_each(|(group, replica)| add(*group, replica.read().requests()));
         self.replicas.users.iter().for_each(|(group, replica)| add(*group, replica.read().requests()));
         vec![
-            Measure::gauges("idempotency_keys", "Requests whose first answer is stored for retries", remembered),
-            Measure::counters(
+            Metric::gauges("idempotency_keys", "Requests whose first answer is stored for retries", remembered),
+            Metric::counters(
                 "idempotency_keys_evicted",
                 "Stored answers deleted before they expired, because their table was full",
                 forgotten,
@@ -113,14 +113,14 @@ impl Service {
     }
 
     /// The two differ while the nodes run different versions.
-    fn of_levels(&self) -> [Measure; 2] {
+    fn of_levels(&self) -> [Metric; 2] {
         [
-            Measure::gauge(
+            Metric::gauge(
                 "feature_level",
                 "Feature level of the cluster; it rises once all nodes run a newer version",
                 self.level(CATALOG).0.into(),
             ),
-            Measure::gauge("feature_level_supported", "Newest feature level that this node supports", Level::newest().0.into()),
+            Metric::gauge("feature_level_supported", "Newest feature level that this node supports", Level::newest().0.into()),
         ]
     }
 
@@ -129,7 +129,7 @@ impl Service {
         self.groups.get(&CATALOG).map_or(0, |catalog| catalog.applied())
     }
 
-    fn of_certificates(&self) -> Measure {
+    fn of_certificates(&self) -> Metric {
         let now = boxoffice_tls::now_s();
         let left = self
             .cluster
@@ -137,14 +137,14 @@ impl Service {
             .current()
             .into_iter()
             .map(|(of, certificate)| Sample { labels: vec![("listener", of.to_owned())], value: certificate.seconds_left(now) as f64 });
-        Measure::gauges(
+        Metric::gauges(
             "certificate_remaining_seconds",
             "Remaining validity of each certificate; negative once it has expired",
             left.collect(),
         )
     }
 
-    fn of_workers(&self) -> Vec<Measure> {
+    fn of_workers(&self) -> Vec<Metric> {
         let waiting = self.replicas.events.iter().map(|(group, replica)| Sample {
             labels: vec![("group", group.0.to_string())],
             value: replica.read().outbox().waiting() as f64,
@@ -154,10 +154,10 @@ impl Service {
         let applied = self.applied_of_catalog();
         let lag = applied.saturating_sub(self.catalog.search_index().indexed_upto().unwrap_or(0));
         vec![
-            Measure::gauges("outbox_waiting_records", "Records waiting for delivery to users' groups", waiting.collect()),
-            Measure::gauges("outbox_age_seconds", "Time since the outbox was last empty, on the group's leader", late.collect()),
-            Measure::gauge("search_lag_entries", "Catalog entries that the search index does not reflect yet", lag as f64),
-            Measure::gauge(
+            Metric::gauges("outbox_waiting_records", "Records waiting for delivery to users' groups", waiting.collect()),
+            Metric::gauges("outbox_age_seconds", "Time since the outbox was last empty, on the group's leader", late.collect()),
+            Metric::gauge("search_lag_entries", "Catalog entries that the search index does not reflect yet", lag as f64),
+            Metric::gauge(
                 "search_lag_seconds",
                 "Time since the search index last reflected the whole catalog",
                 self.catalog.search_index().lag(applied).as_secs_f64(),
@@ -166,24 +166,24 @@ impl Service {
     }
 }
 
-fn of_groups(groups: &[GroupStatus]) -> Vec<Measure> {
+fn of_groups(groups: &[GroupStatus]) -> Vec<Metric> {
     let label = |group: &GroupStatus| vec![("group", group.group.0.to_string())];
     let mut all = Vec::new();
     for (name, help, value) in GROUP_GAUGES {
-        all.push(Measure::gauges(name, help, groups.iter().map(|group| Sample { labels: label(group), value: value(group) }).collect()));
+        all.push(Metric::gauges(name, help, groups.iter().map(|group| Sample { labels: label(group), value: value(group) }).collect()));
     }
     for (name, help, value) in GROUP_COUNTERS {
-        all.push(Measure::counters(name, help, groups.iter().map(|group| Sample { labels: label(group), value: value(group) }).collect()));
+        all.push(Metric::counters(name, help, groups.iter().map(|group| Sample { labels: label(group), value: value(group) }).collect()));
     }
     let ages = groups.iter().filter_map(|group| Some(Sample { labels: label(group), value: group.age?.as_secs_f64() }));
-    all.push(Measure::gauges("group_age_seconds", "Age of the state that this node serves, once it has caught up", ages.collect()));
+    all.push(Metric::gauges("group_age_seconds", "Age of the state that this node serves, once it has caught up", ages.collect()));
     let lags = groups.iter().flat_map(|group| {
         group.follower_lag.iter().map(move |(node, lag)| {
             let labels = vec![("group", group.group.0.to_string()), ("node", node.0.to_string())];
             Sample { labels, value: *lag as f64 }
         })
     });
-    all.push(Measure::gauges("group_follower_lag_entries", "Entries that a follower is behind, on the leader", lags.collect()));
+    all.push(Metric::gauges("group_follower_lag_entries", "Entries that a follower is behind, on the leader", lags.collect()));
     let together = |durations: fn(&GroupStatus) -> &Durations| {
         groups.iter().fold(Durations::default(), |sum, group| sum.merged_with(durations(group)))
     };
@@ -196,7 +196,7 @@ fn of_groups(groups: &[GroupStatus]) -> Vec<Measure> {
     all
 }
 
-fn of_log(status: &NodeStatus) -> Vec<Measure> {
+fn of_log(status: &NodeStatus) -> Vec<Metric> {
     let log = &status.log;
     let refused = [("handshake", status.refused.handshakes), ("identity", status.refused.identities)];
     let differ = status
@@ -206,43 +206,43 @@ fn of_log(status: &NodeStatus) -> Vec<Measure> {
     let refused = refused.map(|(reason, value)| Sample { labels: vec![("reason", reason.to_owned())], value });
     vec![
         durations("log_fsync_seconds", "Time to sync the log", &log.fsync),
-        Measure::counter("log_frames", "Frames written; one sync can cover several", log.frames),
-        Measure::counter("log_entries", "Entries made durable", log.entries),
-        Measure::counter("log_written_bytes", "Bytes written as frames", log.frame_bytes),
-        Measure::gauge("log_queued_entries", "Operations waiting for the log writer", log.queued as f64),
-        Measure::gauge("log_queued_bytes", "Bytes waiting for the log writer", log.queued_bytes as f64),
-        Measure::gauge("log_size_bytes", "Size of the log's segments", log.segment_bytes as f64),
-        Measure::gauge("log_is_writable", "0 if the disk is too full or too slow for new entries", f64::from(u8::from(status.writable))),
-        Measure::counters(
+        Metric::counter("log_frames", "Frames written; one sync can cover several", log.frames),
+        Metric::counter("log_entries", "Entries made durable", log.entries),
+        Metric::counter("log_written_bytes", "Bytes written as frames", log.frame_bytes),
+        Metric::gauge("log_queued_entries", "Operations waiting for the log writer", log.queued as f64),
+        Metric::gauge("log_queued_bytes", "Bytes waiting for the log writer", log.queued_bytes as f64),
+        Metric::gauge("log_size_bytes", "Size of the log's segments", log.segment_bytes as f64),
+        Metric::gauge("log_is_writable", "0 if the disk is too full or too slow for new entries", f64::from(u8::from(status.writable))),
+        Metric::counters(
             "peer_refusals",
             "Connections and calls refused between nodes: failed handshake or wrong identity",
             refused.into(),
         ),
-        Measure::gauge("disk_free_bytes", "Free bytes on the disk of the data directory", log.free_bytes as f64),
-        Measure::gauges("setting_mismatches", "Other nodes on which a setting has another value", differ.collect()),
-        Measure::gauge("clock_offset_seconds", "This node's clock minus cluster time", status.clock_offset_us as f64 / 1e6),
-        Measure::counter("timestamps_refused", "Entries stamped ahead of cluster time, which other groups ignored", status.stamps_refused),
-        Measure::gauge("peers_reachable", "Other nodes that responded recently", status.reachable.len() as f64),
-        Measure::gauge("node_is_expelled", "1 if the cluster refuses this node", f64::from(u8::from(status.expelled.is_some()))),
+        Metric::gauge("disk_free_bytes", "Free bytes on the disk of the data directory", log.free_bytes as f64),
+        Metric::gauges("setting_mismatches", "Other nodes on which a setting has another value", differ.collect()),
+        Metric::gauge("clock_offset_seconds", "This node's clock minus cluster time", status.clock_offset_us as f64 / 1e6),
+        Metric::counter("timestamps_refused", "Entries stamped ahead of cluster time, which other groups ignored", status.stamps_refused),
+        Metric::gauge("peers_reachable", "Other nodes that responded recently", status.reachable.len() as f64),
+        Metric::gauge("node_is_expelled", "1 if the cluster refuses this node", f64::from(u8::from(status.expelled.is_some()))),
     ]
 }
 
-fn of_process() -> Vec<Measure> {
+fn of_process() -> Vec<Metric> {
     let process = process();
     vec![
-        Measure {
+        Metric {
             name: "process_cpu_seconds",
             help: "Processor time of the process, user and system",
             values: Values::FloatCounter(process.cpu_us as f64 / 1e6),
         },
-        Measure::gauge("process_resident_memory_bytes", "Resident memory of the process", process.resident_bytes as f64),
-        Measure::gauge("process_open_fds", "Open files and sockets", process.open_files as f64),
-        Measure::counter(
+        Metric::gauge("process_resident_memory_bytes", "Resident memory of the process", process.resident_bytes as f64),
+        Metric::gauge("process_open_fds", "Open files and sockets", process.open_files as f64),
+        Metric::counter(
             "process_log_lines_dropped",
             "Log lines that standard error did not accept in time",
             crate::process::stderr::dropped(),
         ),
-        Measure::gauge(
+        Metric::gauge(
             "process_max_fds",
             "Limit of open files and sockets",
             crate::process::files::most().map_or(f64::INFINITY, |most| most as f64),
@@ -250,7 +250,7 @@ fn of_process() -> Vec<Measure> {
     ]
 }
 
-fn durations(name: &'static str, help: &'static str, durations: &Durations) -> Measure {
+fn durations(name: &'static str, help: &'static str, durations: &Durations) -> Metric {
     let steps = durations.steps.iter().map(|(upper_us, count)| (*upper_us as f64 / 1e6, *count)).collect();
-    Measure { name, help, values: Values::Histogram { steps, sum_s: durations.sum_us as f64 / 1e6 } }
+    Metric { name, help, values: Values::Histogram { steps, sum_s: durations.sum_us as f64 / 1e6 } }
 }

@@ -19,7 +19,7 @@ use crate::service::{Service, linearizable};
 
 /// Files per call, so that other changes of the members get their turn.
 const FILES_PER_CALL: usize = 256;
-const AT_ONCE: usize = 8;
+const CONCURRENCY: usize = 8;
 /// How long a holder may take to fetch a file and to let the node store it.
 const TIMEOUT: Duration = Duration::from_secs(40);
 
@@ -40,7 +40,7 @@ impl NewReplicas {
         left.retain(|_| !boxoffice_raft::testing::planted::has("votes-without-archive"));
         let mut next = left.split_off(left.len().saturating_sub(FILES_PER_CALL));
         {
-            let mut copies = stream::iter(next.clone()).map(|listed| copy(service, node, listed)).buffered(AT_ONCE);
+            let mut copies = stream::iter(next.clone()).map(|listed| copy(service, node, listed)).buffered(CONCURRENCY);
             // After a failure, the others would probably wait for the same timeout.
             let mut copied = 0;
             while copies.next().await == Some(true) {

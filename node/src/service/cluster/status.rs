@@ -1,6 +1,6 @@
 //! The state of this node, for operators and load balancers.
 
-use boxoffice_api::backend::{BackendResult, Diagnostics, Digest, Failure, GroupView, Measure, NodeView};
+use boxoffice_api::backend::{BackendResult, Diagnostics, Digest, Failure, GroupView, Metric, NodeView};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::level::Level;
@@ -51,8 +51,8 @@ impl Diagnostics for Service {
         }
     }
 
-    fn measures(&self) -> Vec<Measure> {
-        self.measures()
+    fn metrics(&self) -> Vec<Metric> {
+        self.metrics()
     }
 
     fn ready(&self) -> Result<(), String> {

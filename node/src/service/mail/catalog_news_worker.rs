@@ -32,24 +32,24 @@ struct LastNotice {
 }
 
 pub async fn run(service: Arc<Service>) {
-    let mut told = BTreeMap::<EventId, LastNotice>::new();
+    let mut notified = BTreeMap::<EventId, LastNotice>::new();
     loop {
         tokio::time::sleep(PAUSE).await;
         wait_for_work(service.feed.wakers(CATALOG).map(|wakers| &wakers.catalog)).await;
         let changed: Vec<Event> =
             if leads_catalog(&service) { service.replicas.catalog.read().unannounced_events().cloned().collect() } else { Vec::new() };
-        told.retain(|_, last| last.at.elapsed() < QUIET);
+        notified.retain(|_, last| last.at.elapsed() < QUIET);
         for event in changed {
             let Some(known_start) = event.known_start else { continue };
             let has_same_date = |last: &LastNotice| known_start == event.starts_at && last.was_undated == event.is_undated;
-            if told.get(&event.id).is_some_and(|last| has_same_date(last) || last.at.elapsed() < last.quiet) {
+            if notified.get(&event.id).is_some_and(|last| has_same_date(last) || last.at.elapsed() < last.quiet) {
                 continue;
             }
-            if tell(&service, &event, known_start).await.is_none() {
+            if notify(&service, &event, known_start).await.is_none() {
                 tracing::warn!(event = %event.id, "some ticket holders cannot be notified of a change yet, retrying");
             } else {
-                let quiet = told.get(&event.id).map_or(QUIET_FOR_DATES, |last| last.quiet * 2);
-                told.insert(event.id, LastNotice { at: Instant::now(), quiet, was_undated: event.is_undated });
+                let quiet = notified.get(&event.id).map_or(QUIET_FOR_DATES, |last| last.quiet * 2);
+                notified.insert(event.id, LastNotice { at: Instant::now(), quiet, was_undated: event.is_undated });
             }
         }
         let disabled: Vec<Arc<Webhook>> =
@@ -64,7 +64,7 @@ pub async fn run(service: Arc<Service>) {
 
 /// Queues an e-mail to the owner of a webhook that was disabled.
 async fn notify_owner(service: &Service, webhook: &Webhook) -> Option<()> {
-    let disabled_at = webhook.untold?;
+    let disabled_at = webhook.unnotified?;
     let request = request(b"boxoffice 2026 webhook disabled", webhook.id.0, &disabled_at.0.to_le_bytes());
     let command = AccountCommand::WebhookDisabled { request, user: webhook.owner, webhook: webhook.id };
     let queued = service.write_account(context(), webhook.owner, &command).await.ok()?;
@@ -72,11 +72,11 @@ async fn notify_owner(service: &Service, webhook: &Webhook) -> Option<()> {
         return None;
     }
     tracing::warn!(webhook = %webhook.id, "webhook disabled after three days without a successful delivery");
-    let told = CatalogCommand::Webhook(WebhookCommand::Told { webhook: webhook.id, disabled_at });
-    write::<CatalogLedger>(service, CATALOG, &told).await.ok().map(drop)
+    let notified = CatalogCommand::Webhook(WebhookCommand::MarkNotified { webhook: webhook.id, disabled_at });
+    write::<CatalogLedger>(service, CATALOG, &notified).await.ok().map(drop)
 }
 
-async fn tell(service: &Service, event: &Event, known_start: Timestamp) -> Option<()> {
+async fn notify(service: &Service, event: &Event, known_start: Timestamp) -> Option<()> {
     // A buyer whose ticket arrives in their group after the change would get no notice of it.
     service.ask_event(linearizable(context()), event.id).await_deliveries().await.ok()?;
     let request = request(b"boxoffice 2026 event changed", event.id.0, &event.news.to_le_bytes());
@@ -84,6 +84,6 @@ async fn tell(service: &Service, event: &Event, known_start: Timestamp) -> Optio
         let command = AccountCommand::EventChanged { request, event: event.id, known_start, starts_at: event.starts_at };
         write::<AccountLedger>(service, group, &command).await.ok()?;
     }
-    let told = CatalogCommand::Told { event: event.id, news: event.news };
-    write::<CatalogLedger>(service, CATALOG, &told).await.ok().map(drop)
+    let notified = CatalogCommand::MarkNotified { event: event.id, news: event.news };
+    write::<CatalogLedger>(service, CATALOG, &notified).await.ok().map(drop)
 }

@@ -16,7 +16,7 @@ use crate::service::workers::{PAUSE, context};
 pub const WAITING_MAX: usize = 1024;
 
 /// Requests that are processed concurrently.
-const AT_ONCE: usize = 10;
+const CONCURRENCY: usize = 10;
 
 /// Requests that were taken from the queue and are not done, by their number.
 struct PendingLinks<T> {
@@ -48,7 +48,7 @@ impl<T: Clone> PendingLinks<T> {
     /// The next requests to process, with their numbers.
     fn due(&self) -> Vec<(u64, T)> {
         let due = self.links.iter().filter(|(number, _)| self.tries.is_due(number));
-        due.take(AT_ONCE).map(|(number, (link, _))| (*number, link.clone())).collect()
+        due.take(CONCURRENCY).map(|(number, (link, _))| (*number, link.clone())).collect()
     }
 
     /// Records the result of a request. Returns whether it is done or given up.
@@ -65,7 +65,7 @@ pub async fn run(service: Arc<Service>, mut asked: Receiver<LinkRequest>) {
     let mut waiting = PendingLinks::new();
     loop {
         let mut new = Vec::new();
-        if tokio::time::timeout(PAUSE, asked.recv_many(&mut new, AT_ONCE)).await.is_ok_and(|count| count == 0) {
+        if tokio::time::timeout(PAUSE, asked.recv_many(&mut new, CONCURRENCY)).await.is_ok_and(|count| count == 0) {
             return;
         }
         waiting.add(new);

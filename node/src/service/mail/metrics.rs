@@ -3,7 +3,7 @@
 
 use std::sync::Arc;
 
-use boxoffice_api::backend::{Measure, Sample};
+use boxoffice_api::backend::{Metric, Sample};
 use boxoffice_ledger::command::Mail;
 use boxoffice_ledger::model::webhooks::Webhook;
 use boxoffice_ledger::time::Timestamp;
@@ -27,7 +27,7 @@ impl Unsent {
 }
 
 impl Service {
-    pub fn of_deliveries(&self) -> Vec<Measure> {
+    pub fn of_deliveries(&self) -> Vec<Metric> {
         let (count, since) = *self.mail.stats.links.lock();
         let queues = [
             ("transactional", self.unsent_notices(Mail::Transactional)),
@@ -38,13 +38,13 @@ impl Service {
         let by_queue = |value: fn(&Unsent) -> f64| queues.iter().map(|(name, unsent)| labelled("queue", name, value(unsent))).collect();
         let tries = self.mail.stats.tries().map(|(result, count)| labelled("result", result, count));
         let mut all = vec![
-            Measure::gauges("emails_unsent", "E-mails that wait to be sent", by_queue(|unsent| unsent.count as f64)),
-            Measure::gauges(
+            Metric::gauges("emails_unsent", "E-mails that wait to be sent", by_queue(|unsent| unsent.count as f64)),
+            Metric::gauges(
                 "email_unsent_age_seconds",
                 "Age of the oldest unsent e-mail; 0 if there is none",
                 by_queue(|unsent| unsent.age_s),
             ),
-            Measure::counters("email_attempts", "Tries of this node to send an e-mail; those that failed are repeated", tries.into()),
+            Metric::counters("email_attempts", "Tries of this node to send an e-mail; those that failed are repeated", tries.into()),
         ];
         all.extend(self.of_webhooks());
         all
@@ -74,7 +74,7 @@ impl Service {
         unsent
     }
 
-    fn of_webhooks(&self) -> [Measure; 2] {
+    fn of_webhooks(&self) -> [Metric; 2] {
         let hooks: Vec<_> = {
             let catalog = self.replicas.catalog.read();
             let hooks = catalog.webhooks();
@@ -98,12 +98,12 @@ impl Service {
         }
         let states = [("working", working), ("failing", failing.len()), ("disabled", hooks.len() - working - failing.len())];
         [
-            Measure::gauges(
+            Metric::gauges(
                 "webhooks",
                 "Webhooks of organisers",
                 states.map(|(state, count)| labelled("state", state, count as f64)).into(),
             ),
-            Measure::gauges("webhook_failing_seconds", "For how long the calls of an organiser's webhook have been failing", failing),
+            Metric::gauges("webhook_failing_seconds", "For how long the calls of an organiser's webhook have been failing", failing),
         ]
     }
 }

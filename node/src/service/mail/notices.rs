@@ -5,7 +5,7 @@ use std::sync::Arc;
 use boxoffice_api::backend::{BackendResult, Context, EventView, Failure, TicketView};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
-use boxoffice_ledger::accounts::{AccessEnded, Account, News, Notice};
+use boxoffice_ledger::accounts::{AccessEnded, Account, Notice, NoticeKind};
 use boxoffice_ledger::command::{Event, EventStatus, Role};
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
 use boxoffice_ledger::limits::HOLD_ITEMS_MAX;
@@ -31,7 +31,7 @@ impl Service {
     pub(super) async fn mail_notice(&self, group: GroupId, notice: &Notice) -> Result<bool, SendError> {
         let is_guest = self.account_ledger(group)?.read().user(notice.user).is_some_and(|account| account.role == Role::Guest);
         // A guest gets the same content in the e-mail with the link to their tickets.
-        if is_guest && matches!(notice.news, News::Ordered(_)) {
+        if is_guest && matches!(notice.news, NoticeKind::Ordered(_)) {
             return Ok(false);
         }
         self.send_notice(group, notice).await
@@ -71,22 +71,22 @@ impl Service {
         let accounts = self.account_ledger(group)?;
         let to = notice.to.clone().unwrap_or_else(|| account.email.to_string());
         match notice.news {
-            News::Offered(ticket) => {
+            NoticeKind::Offered(ticket) => {
                 let offer = accounts.read().ticket(notice.user, ticket).and_then(|ticket| ticket.offer);
                 let stands = offer.is_some_and(|offer| offer.to == to && offer.until > self.clock());
                 let link = format!("{}/#/tickets/{}", self.mail.base_url(), self.address_token(&to));
                 Ok(stands.then(|| templates::ticket_offered(to, &notices::facts(event), &link)))
             }
-            News::SeatsHeld(hold) => {
+            NoticeKind::SeatsHeld(hold) => {
                 let held = self.ask_event(linearizable(cx), event.event.id).hold(event.event.id, hold).await?.value;
                 let link = format!("{}/tickets", self.mail.base_url());
                 Ok(held.filter(|held| held.state == HoldState::Active).map(|held| notices::seats_held(to, event, &held, &link)))
             }
-            News::Incident(incident) => Ok(Some(incidents::render(to, event, incident))),
-            News::SeatsRevoked(_) => Ok(Some(notices::seats_revoked(to, event))),
-            News::WaitlistEnded => Ok(Some(notices::waitlist_ended(to, event))),
-            News::OfferWithdrawn(_) => Ok(Some(templates::offer_withdrawn(to, &notices::facts(event)))),
-            News::OfferExpired(ticket) => self.offer_expired(cx, notice, ticket, to, event).await,
+            NoticeKind::Incident(incident) => Ok(Some(incidents::render(to, event, incident))),
+            NoticeKind::SeatsRevoked(_) => Ok(Some(notices::seats_revoked(to, event))),
+            NoticeKind::WaitlistEnded => Ok(Some(notices::waitlist_ended(to, event))),
+            NoticeKind::OfferWithdrawn(_) => Ok(Some(templates::offer_withdrawn(to, &notices::facts(event)))),
+            NoticeKind::OfferExpired(ticket) => self.offer_expired(cx, notice, ticket, to, event).await,
             _ => {
                 let tickets = match account.role {
                     Role::Guest => self.guest_link(cx, account).await?,
@@ -95,7 +95,7 @@ impl Service {
                 let by = self.refunded_by(cx, event.event.id, notice).await?;
                 let email = notices::render(notice, &accounts.read(), event, &tickets, by);
                 let tickets = match notice.news {
-                    News::Ordered(order) => self.mailed_tickets(cx, notice.user, &[order]).await?,
+                    NoticeKind::Ordered(order) => self.mailed_tickets(cx, notice.user, &[order]).await?,
                     _ => Vec::new(),
                 };
                 Ok(email.map(|email| Email { tickets, ..email }))
@@ -105,7 +105,7 @@ impl Service {
 
     /// Who pays the refund of a notice. Only the event's group knows where an order was sold.
     async fn refunded_by(&self, cx: Context, event: EventId, notice: &Notice) -> BackendResult<RefundedBy> {
-        let News::Refunded { order, .. } = notice.news else { return Ok(RefundedBy::Provider) };
+        let NoticeKind::Refunded { order, .. } = notice.news else { return Ok(RefundedBy::Provider) };
         let found = Box::pin(self.ask_event(linearizable(cx), event).order(event, order)).await?.value;
         Ok(if found.is_some_and(|(_, order, _)| order.in_person.is_some()) { RefundedBy::BoxOffice } else { RefundedBy::Provider })
     }
@@ -161,14 +161,14 @@ impl Service {
         let to = notice.to.clone().unwrap_or_else(|| account.email.to_string());
         Ok(Some(match &notice.news {
             // The links in a guest's earlier e-mails no longer work.
-            News::AccessEnded(_) if account.role == Role::Guest => self.guest_email(cx, account, templates::ENDED, 0).await?,
-            News::AccessEnded(ended) => self.access_ended(cx, to, account, ended).await?,
-            News::OfferMade { receiver } => templates::offer_made(to, receiver, &format!("{}/account", self.mail.base_url())),
-            News::EmailChangeAsked { email } => templates::email_changes(to, email),
-            News::EmailChanged { email, link } if account.undoable_changes(self.clock()).any(|former| former.link == *link) => {
+            NoticeKind::AccessEnded(_) if account.role == Role::Guest => self.guest_email(cx, account, templates::ENDED, 0).await?,
+            NoticeKind::AccessEnded(ended) => self.access_ended(cx, to, account, ended).await?,
+            NoticeKind::OfferMade { receiver } => templates::offer_made(to, receiver, &format!("{}/account", self.mail.base_url())),
+            NoticeKind::EmailChangeAsked { email } => templates::email_changes(to, email),
+            NoticeKind::EmailChanged { email, link } if account.undoable_changes(self.clock()).any(|former| former.link == *link) => {
                 templates::email_changed(to, email, &self.undo_link(account.id, *link))
             }
-            News::WebhookDisabled(webhook) => templates::webhook_given_up(to, &webhook.to_string()),
+            NoticeKind::WebhookDisabled(webhook) => templates::webhook_given_up(to, &webhook.to_string()),
             _ => return Ok(None),
         }))
     }

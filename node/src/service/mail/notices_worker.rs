@@ -16,13 +16,13 @@ use crate::service::Service;
 use crate::service::workers::{PAUSE, context, leads, write};
 
 /// E-mails that are sent concurrently.
-const AT_ONCE: usize = 10;
+const CONCURRENCY: usize = 10;
 /// The pause after the mail server was unavailable. Servers block clients that keep failing to log in.
 const OUTAGE_PAUSE: Duration = Duration::from_secs(5);
 
 pub async fn run(service: Arc<Service>, group: GroupId, mail: Mail) {
     let mut round = Round { group, mail, tries: Retries::default(), done: Vec::new() };
-    let rest = Duration::from_secs(60) * AT_ONCE as u32 / service.mail.emails_per_minute.max(1);
+    let rest = Duration::from_secs(60) * CONCURRENCY as u32 / service.mail.emails_per_minute.max(1);
     loop {
         tokio::time::sleep(PAUSE).await;
         loop {
@@ -52,7 +52,7 @@ impl Round {
         }
         let due: Vec<_> = {
             let accounts = replica.read();
-            accounts.notices().waiting(self.mail).filter(|queued| self.tries.is_due(&queued.number)).take(AT_ONCE).cloned().collect()
+            accounts.notices().waiting(self.mail).filter(|queued| self.tries.is_due(&queued.number)).take(CONCURRENCY).cloned().collect()
         };
         let sent = join_all(due.iter().map(|queued| service.mail_notice(self.group, &queued.notice))).await;
         for (queued, sent) in due.iter().zip(&sent) {

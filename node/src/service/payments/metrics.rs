@@ -3,7 +3,7 @@
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
-use boxoffice_api::backend::{Measure, Sample};
+use boxoffice_api::backend::{Metric, Sample};
 use boxoffice_ledger::ids::RefundId;
 use boxoffice_ledger::time::Timestamp;
 
@@ -19,7 +19,7 @@ const ACCOUNT_ERROR_TIME: Duration = Duration::from_secs(600);
 const KINDS: [&str; 5] = ["authorization", "capture", "cancellation", "refund", "pending_refund"];
 
 impl Service {
-    pub fn of_payments(&self) -> Vec<Measure> {
+    pub fn of_payments(&self) -> Vec<Metric> {
         let (requests, events) = (self.payments.provider.requests(), &self.payments.event_stats);
         let (refused, late) = self.payments.pacer.limited();
         let has_error = requests.account_error_at.is_some_and(|at| at.elapsed() < ACCOUNT_ERROR_TIME);
@@ -28,34 +28,34 @@ impl Service {
             [("ok", &events.webhooks_ok), ("bad_signature", &events.webhooks_bad_signature), ("failed", &events.webhooks_failed)];
         let mut all = self.of_open_payments();
         all.extend([
-            Measure::counters(
+            Metric::counters(
                 "payment_requests",
                 "Requests to the payment provider, by whether it responded",
                 labelled("result", [("responded", requests.responded), ("no_response", requests.no_response)]),
             ),
-            Measure::counters(
+            Metric::counters(
                 "payment_requests_limited",
                 "Requests that the provider refused because there were too many, or that this node delayed while buyers were waiting",
                 labelled("limiter", [("provider", refused), ("node", late)]),
             ),
-            Measure::counter("payment_account_errors", "Requests refused because of our key or account", requests.account_errors),
-            Measure::gauge(
+            Metric::counter("payment_account_errors", "Requests refused because of our key or account", requests.account_errors),
+            Metric::gauge(
                 "payment_account_has_error",
                 "1 if there was such an error in the last 10 minutes, and no payment has reached a bank since",
                 f64::from(u8::from(has_error)),
             ),
-            Measure::counters(
+            Metric::counters(
                 "payment_webhooks",
                 "Webhooks of the payment provider that this node received",
                 labelled("result", webhooks.map(|(result, count)| (result, count.load(Relaxed)))),
             ),
-            Measure::counter("payment_events", "Events that were read from the provider's list", events.listed.load(Relaxed)),
-            Measure::gauge("payment_events_age_seconds", "Time since that list was read to its end, on the catalog's leader; else 0", age),
+            Metric::counter("payment_events", "Events that were read from the provider's list", events.listed.load(Relaxed)),
+            Metric::gauge("payment_events_age_seconds", "Time since that list was read to its end, on the catalog's leader; else 0", age),
         ]);
         all
     }
 
-    fn of_open_payments(&self) -> Vec<Measure> {
+    fn of_open_payments(&self) -> Vec<Metric> {
         let now = self.clock();
         // For each of `KINDS`: the number of items, and the age of the oldest in seconds.
         let mut open = [(0.0, 0.0_f64); KINDS.len()];
@@ -73,14 +73,10 @@ impl Service {
         }
         let by_kind = |value: fn((f64, f64)) -> f64| labelled("kind", KINDS.into_iter().zip(open.map(value)));
         vec![
-            Measure::gauges(
-                "payments_open",
-                "Steps that wait for the provider or a bank; at most 10,000 per group",
-                by_kind(|open| open.0),
-            ),
-            Measure::gauges("payments_open_age_seconds", "Age of the oldest of them", by_kind(|open| open.1)),
-            Measure::gauge("refunds_failed", "Orders whose buyers lack money because a refund failed", owing as f64),
-            Measure::gauge("disputes_open", "Orders with a dispute that is not decided", disputed as f64),
+            Metric::gauges("payments_open", "Steps that wait for the provider or a bank; at most 10,000 per group", by_kind(|open| open.0)),
+            Metric::gauges("payments_open_age_seconds", "Age of the oldest of them", by_kind(|open| open.1)),
+            Metric::gauge("refunds_failed", "Orders whose buyers lack money because a refund failed", owing as f64),
+            Metric::gauge("disputes_open", "Orders with a dispute that is not decided", disputed as f64),
         ]
     }
 }

@@ -21,11 +21,11 @@ use crate::service::{Service, context_of_system, linearizable};
 
 /// For how long the request that created an attempt is the only one to handle it, in milliseconds. After that, workers and events may
 /// continue it.
-pub const EDGE_OWNS_MS: u64 = 10_000;
+pub const REQUEST_OWNS_ATTEMPT_MS: u64 = 10_000;
 
 /// Why an event must be handled again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Later {
+pub enum RetryReason {
     /// The request that created the attempt is still at work.
     InProgress,
     /// The provider or the event's group did not respond.
@@ -34,7 +34,7 @@ pub enum Later {
     FileLost,
 }
 
-impl From<NoResponse> for Later {
+impl From<NoResponse> for RetryReason {
     fn from(NoResponse: NoResponse) -> Self {
         Self::NoResponse
     }
@@ -64,7 +64,7 @@ impl PaymentMessages for Service {
             }
         })?;
         if let Some(event) = received
-            && let Err(_) | Ok(Err(Later::NoResponse | Later::FileLost)) =
+            && let Err(_) | Ok(Err(RetryReason::NoResponse | RetryReason::FileLost)) =
                 tokio::time::timeout_at(cx.deadline.into(), self.handle_payment_event(&event)).await
         {
             stats.webhooks_failed.fetch_add(1, Relaxed);
@@ -77,7 +77,7 @@ impl PaymentMessages for Service {
 
 impl Service {
     /// Records what an event says, and cancels its payment if the ledger does not want it.
-    pub(super) async fn handle_payment_event(&self, event: &ProviderEvent) -> Result<(), Later> {
+    pub(super) async fn handle_payment_event(&self, event: &ProviderEvent) -> Result<(), RetryReason> {
         let origin = match event.origin {
             Some(origin) => Some(origin),
             None => self.payments.provider.payment(&event.reference).await?.map(|payment| payment.origin),
@@ -86,8 +86,8 @@ impl Service {
         let Some(mut known) = self.known_attempt(origin).await? else { return Ok(()) };
         if known.attempt.reference.is_empty() {
             let age = known.now.since(known.attempt.begun);
-            if known.attempt.state == AttemptState::Created && age.0 <= EDGE_OWNS_MS {
-                return Err(Later::InProgress);
+            if known.attempt.state == AttemptState::Created && age.0 <= REQUEST_OWNS_ATTEMPT_MS {
+                return Err(RetryReason::InProgress);
             }
             // If the attempt has failed, now or later, the payment worker cancels this reference.
             let step = self.write_step(origin.event, &self.note(origin, event.reference.clone(), None)).await;
@@ -116,7 +116,7 @@ impl Service {
         match known.attempt.state {
             AttemptState::Captured => Ok(self.record_news(origin, &known.order, event).await?),
             AttemptState::Failed | AttemptState::Voided | AttemptState::CaptureFailed => Ok(()),
-            _ => Err(Later::NoResponse),
+            _ => Err(RetryReason::NoResponse),
         }
     }
 
@@ -137,30 +137,30 @@ impl Service {
     }
 
     /// The attempt of a payment; `None` if a quorum confirms that the ledger does not have it.
-    pub async fn known_attempt(&self, origin: Origin) -> Result<Option<Known>, Later> {
+    pub async fn known_attempt(&self, origin: Origin) -> Result<Option<Known>, RetryReason> {
         match self.attempt_at(Freshness::Local, origin).await? {
             None => self.attempt_at(Freshness::Linearizable, origin).await,
             known => Ok(known),
         }
     }
 
-    async fn attempt_at(&self, freshness: Freshness, Origin { event, order, attempt }: Origin) -> Result<Option<Known>, Later> {
+    async fn attempt_at(&self, freshness: Freshness, Origin { event, order, attempt }: Origin) -> Result<Option<Known>, RetryReason> {
         match self.ask_event(Context { freshness, ..context_of_system() }, event).order(event, order).await {
             Ok(found) => Ok(found.value.and_then(|(currency, order, now)| {
                 let attempt = order.attempts[order.attempt(attempt)?].clone();
                 Some(Known { order, attempt, currency, now })
             })),
-            Err(Failure::ArchiveUnreadable { is_lost: true }) => Err(Later::FileLost),
-            Err(_) => Err(Later::NoResponse),
+            Err(Failure::ArchiveUnreadable { is_lost: true }) => Err(RetryReason::FileLost),
+            Err(_) => Err(RetryReason::NoResponse),
         }
     }
 
     /// The attempt, after a step.
-    async fn known_after(&self, step: StepOutcome, origin: Origin) -> Result<Known, Later> {
+    async fn known_after(&self, step: StepOutcome, origin: Origin) -> Result<Known, RetryReason> {
         if step == StepOutcome::NoResponse {
-            return Err(Later::NoResponse);
+            return Err(RetryReason::NoResponse);
         }
-        self.attempt_at(Freshness::Linearizable, origin).await?.ok_or(Later::NoResponse)
+        self.attempt_at(Freshness::Linearizable, origin).await?.ok_or(RetryReason::NoResponse)
     }
 
     async fn reconcile_attempt(&self, Origin { event, order, attempt }: Origin) -> StepOutcome {

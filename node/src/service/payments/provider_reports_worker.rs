@@ -15,7 +15,7 @@ use boxoffice_ledger::ids::{EventId, OrderId, RefundId};
 use futures::future::join_all;
 use futures::{StreamExt, stream};
 
-use super::provider_reports::Later;
+use super::provider_reports::RetryReason;
 use crate::payments::NoResponse;
 use crate::payments::events::ProviderEvent;
 use crate::service::Service;
@@ -26,7 +26,7 @@ const IDLE_DIVISOR: u32 = 20;
 const ROUND_PAUSE: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(60));
 
 /// Number of events that are handled concurrently.
-const AT_ONCE: usize = 16;
+const CONCURRENCY: usize = 16;
 
 /// How far the provider's clock may be behind ours, in seconds.
 const CLOCKS_S: u64 = 86_400;
@@ -69,7 +69,7 @@ impl Follower {
         let since_s = (first_event_ms.unwrap_or(u64::MAX).min(service.clock().as_millis()) / 1000).saturating_sub(CLOCKS_S);
         let page = service.payments.provider.events(&cursor, since_s).await?;
         let later = self.handle(service, page.events).await;
-        if later.contains(&Later::NoResponse) {
+        if later.contains(&RetryReason::NoResponse) {
             return Err(NoResponse);
         }
         if !page.has_more {
@@ -86,10 +86,10 @@ impl Follower {
     }
 
     /// Handles the events that are not handled yet. Returns the reasons why some must be handled again.
-    async fn handle(&mut self, service: &Service, mut events: Vec<ProviderEvent>) -> Vec<Later> {
+    async fn handle(&mut self, service: &Service, mut events: Vec<ProviderEvent>) -> Vec<RetryReason> {
         events.retain(|event| !self.handled.contains(&event.id));
         let handle = |event: ProviderEvent| async move { (service.handle_payment_event(&event).await, event) };
-        let results: Vec<_> = stream::iter(events).map(handle).buffered(AT_ONCE).collect().await;
+        let results: Vec<_> = stream::iter(events).map(handle).buffered(CONCURRENCY).collect().await;
         let mut later = Vec::new();
         for (result, event) in results {
             self.active_at = Instant::now();
@@ -99,7 +99,7 @@ impl Follower {
                     self.handled.insert(event.id);
                 }
                 // Waiting for the repair would hold up the events of all other payments.
-                Err(Later::FileLost) => {
+                Err(RetryReason::FileLost) => {
                     let payment = event.reference;
                     tracing::error!(
                         payment,

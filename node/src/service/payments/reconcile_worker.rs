@@ -19,7 +19,7 @@ use futures::future::BoxFuture;
 use futures::stream::FuturesUnordered;
 use futures::{FutureExt, StreamExt};
 
-use super::provider_reports::EDGE_OWNS_MS;
+use super::provider_reports::REQUEST_OWNS_ATTEMPT_MS;
 use super::reconcile::StepOutcome;
 use crate::service::Service;
 use crate::service::workers::{PAUSE, leads};
@@ -33,11 +33,11 @@ const OPEN_MAX: usize = 4096;
 
 /// Most passes read only this many of the jobs that keep no seats pinned, besides the running ones, because a sale may leave thousands of
 /// captures. Every 16th pass reads all of them.
-const OWED_OFTEN: usize = 256;
+const OWED_PER_PASS: usize = 256;
 const WHOLE_EVERY: u64 = 16;
 
 /// Minimum time between two passes. A pass iterates over everything that is open, so one after each step would make a backlog grow.
-const LOOK_EVERY: Duration = Duration::from_millis(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// Orders of a cancelled event that are refunded with one entry.
 const REFUND_NEXT: u32 = 50;
@@ -107,7 +107,7 @@ impl Job {
             Self::Attempt(open) if open.attempt.state == AttemptState::Created => open.attempt.begun,
             _ => return None,
         };
-        let left = EDGE_OWNS_MS.checked_sub(now.since(begun).0)?;
+        let left = REQUEST_OWNS_ATTEMPT_MS.checked_sub(now.since(begun).0)?;
         Some(Instant::now() + Duration::from_millis(left))
     }
 
@@ -212,7 +212,7 @@ impl Schedule {
 pub async fn run(service: Arc<Service>, group: GroupId) {
     let mut schedule = Schedule::default();
     let mut running: FuturesUnordered<BoxFuture<'static, (Key, StepOutcome)>> = FuturesUnordered::new();
-    let (mut looked_at, mut looks, mut has_moved) = (Instant::now(), 0_u64, false);
+    let (mut polled_at, mut passes, mut has_moved) = (Instant::now(), 0_u64, false);
     loop {
         let (is_full, now) = (schedule.running.urgent >= URGENT_MAX, Instant::now());
         let background_max = service.payments.pacer.background_max();
@@ -220,7 +220,7 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
         let pause = next.map_or(PAUSE, |next| next.saturating_duration_since(now).min(PAUSE));
         let waker = service.feed.wakers(group).map(|wakers| &wakers.attempts);
         let rung = async {
-            tokio::time::sleep_until((looked_at + LOOK_EVERY).into()).await;
+            tokio::time::sleep_until((polled_at + POLL_INTERVAL).into()).await;
             match waker {
                 Some(waker) if !is_full => {
                     let _ = tokio::time::timeout_at((now + pause).into(), waker.notified()).await;
@@ -237,13 +237,13 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
                 continue;
             }
         }
-        (looked_at, has_moved) = (Instant::now(), false);
+        (polled_at, has_moved) = (Instant::now(), false);
         if !leads(&service, group) {
             schedule.entries.retain(|_, entry| entry.is_running);
             continue;
         }
-        looks += 1;
-        let owed = if looks.is_multiple_of(WHOLE_EVERY) { OPEN_MAX } else { OWED_OFTEN + schedule.running.background };
+        passes += 1;
+        let owed = if passes.is_multiple_of(WHOLE_EVERY) { OPEN_MAX } else { OWED_PER_PASS + schedule.running.background };
         let jobs = service.replicas.events.get(&group).map(|replica| jobs(&replica.read(), owed)).unwrap_or_default();
         if jobs.iter().filter(|job| !job.is_urgent()).count() < owed {
             schedule.forget_others(&jobs);
@@ -347,7 +347,7 @@ mod tests {
         assert_eq!(count(&mut schedule, attempt(1, AttemptState::Created, AT_MS), now), 0);
         let free = schedule.next(BACKGROUND_MAX).unwrap() - now;
         assert!(free > Duration::from_secs(8) && free <= Duration::from_secs(11), "{free:?}");
-        assert_eq!(count(&mut schedule, attempt(2, AttemptState::Created, AT_MS - EDGE_OWNS_MS - 1), now), 1);
+        assert_eq!(count(&mut schedule, attempt(2, AttemptState::Created, AT_MS - REQUEST_OWNS_ATTEMPT_MS - 1), now), 1);
         assert_eq!(count(&mut schedule, attempt(3, AttemptState::Unknown, AT_MS), now), 1);
     }
 

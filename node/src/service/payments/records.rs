@@ -13,7 +13,7 @@ use boxoffice_api::backend::{
     TicketView, WriteContext, Written,
 };
 use boxoffice_cluster_config::groups::CATALOG;
-use boxoffice_ledger::accounts::{News, Notice};
+use boxoffice_ledger::accounts::{Notice, NoticeKind};
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::CatalogCommand;
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
@@ -121,7 +121,7 @@ impl Records for Service {
             return Err(wrong("the order has no valid ticket"));
         }
         if self.replicas.catalog.read().first_reply(write.request).is_none() {
-            let notice = Notice { user, event: Some(found.event), news: News::Ordered(order), to: None };
+            let notice = Notice { user, event: Some(found.event), news: NoticeKind::Ordered(order), to: None };
             let sent = mail_result(self.ask_user(cx, user).send_notice(notice).await);
             // Without an e-mail, the order is still on its way to the buyer's group.
             sent.ok().filter(|is_sent| *is_sent).ok_or(Failure::NotReady("the e-mail could not be sent".into()))?;

@@ -14,7 +14,7 @@ use crate::service::Service;
 use crate::service::workers::{context, leads};
 
 /// The pause between two looks at the queues. drand publishes a value as often.
-const REST: Duration = Duration::from_secs(3);
+const ROUND_PAUSE: Duration = Duration::from_secs(3);
 
 /// The pause after a failure.
 const RETRY: Duration = Duration::from_secs(10);
@@ -27,7 +27,7 @@ pub async fn run(service: Arc<Service>) {
         return;
     }
     loop {
-        tokio::time::sleep(REST).await;
+        tokio::time::sleep(ROUND_PAUSE).await;
         for (event, round) in due(&service) {
             match service.queue.beacon.signature(round).await {
                 Ok(signature) => {

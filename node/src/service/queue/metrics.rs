@@ -1,13 +1,13 @@
 //! The metrics of queues and waiting lists.
 
-use boxoffice_api::backend::{Measure, Sample};
+use boxoffice_api::backend::{Metric, Sample};
 use boxoffice_ledger::ids::EventId;
 
 use super::requests::lacks_beacon;
 use crate::service::Service;
 
 impl Service {
-    pub fn of_queues(&self) -> Vec<Measure> {
+    pub fn of_queues(&self) -> Vec<Metric> {
         let (mut joined, mut entered, mut turns, mut late) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
         let sample = |event: EventId, value: u64| Sample { labels: vec![("event", event.to_string())], value: value as f64 };
         let (now, mut checks) = (self.clock(), Vec::new());
@@ -24,11 +24,11 @@ impl Service {
         late.retain(|event| !self.is_over(*event));
         let late = late.into_iter().map(|event| sample(event, 1)).collect();
         vec![
-            Measure::gauges("queue_joined", "Length of the queue's join list", joined),
-            Measure::gauges("queue_entered", "How often people entered from the queue", entered),
-            Measure::gauges("queue_turns_per_minute", "People whose turn came within the last minute", turns),
-            Measure::gauges("queue_beacon_is_late", "1 while the draw waits for a value of its beacon that should be published", late),
-            Measure::gauges("waitlist_checks", "How often this node looked at an entry of the waiting list to offer it seats", checks),
+            Metric::gauges("queue_joined", "Length of the queue's join list", joined),
+            Metric::gauges("queue_entered", "How often people entered from the queue", entered),
+            Metric::gauges("queue_turns_per_minute", "People whose turn came within the last minute", turns),
+            Metric::gauges("queue_beacon_is_late", "1 while the draw waits for a value of its beacon that should be published", late),
+            Metric::gauges("waitlist_checks", "How often this node looked at an entry of the waiting list to offer it seats", checks),
         ]
     }
 }

@@ -11,7 +11,7 @@ use super::requests::{place_in, queue_in, read_list};
 use crate::service::Service;
 
 /// Pause while a list gets the people of the last entries.
-const MOMENT: Duration = Duration::from_millis(10);
+const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
 impl Service {
     /// The tree over a join list. Once this returns, this node's list has the same people: it gets them a moment after the ledger.
@@ -22,7 +22,7 @@ impl Service {
             (ledger.event(event)?.queue()?.list().clone(), replica.index())
         };
         while !replica.has_published(index) {
-            tokio::time::sleep(MOMENT).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
         Some(tree)
     }

@@ -156,8 +156,8 @@ impl Queues for Service {
     }
 
     async fn queue_proof(&self, cx: Context, event: EventId, number: u64) -> BackendResult<QueueProof> {
-        let look = |queue: &Queue, _: &EventSale| (queue.list().clone(), queue.closing().map(|closing| closing.early));
-        let (tree, early) = self.read_queue(cx, event, look).await?.value;
+        let select = |queue: &Queue, _: &EventSale| (queue.list().clone(), queue.closing().map(|closing| closing.early));
+        let (tree, early) = self.read_queue(cx, event, select).await?.value;
         let count = early.filter(|early| number < *early).unwrap_or(tree.count());
         if number >= count || !self.keeps_list(event) {
             return Err(Failure::NotFound("number"));
@@ -184,8 +184,8 @@ impl Queues for Service {
     }
 
     async fn queue_email(&self, cx: Context, caller: Caller, opened_before: Option<Timestamp>) -> BackendResult<String> {
-        let look = |account: Account, _| Some((account.email.to_string(), account.email_confirmed, account.address_since));
-        let found = self.find_in_account(cx, caller.user, look).await?;
+        let select = |account: Account, _| Some((account.email.to_string(), account.email_confirmed, account.address_since));
+        let found = self.find_in_account(cx, caller.user, select).await?;
         let (email, is_confirmed, since) = found.ok_or(Failure::NotFound("user"))?.value;
         if !is_confirmed {
             return Err(Failure::EmailUnconfirmed);
@@ -308,8 +308,8 @@ impl Service {
     }
 
     /// Reads a queue with its sale. If this node does not know it, a quorum confirms that it does not exist.
-    async fn read_queue<T>(&self, cx: Context, event: EventId, look: impl Fn(&Queue, &EventSale) -> T) -> BackendResult<Read<T>> {
-        let find = |ledger: &SeatLedger| ledger.event(event).and_then(|sale| Some(look(sale.queue()?, sale)));
+    async fn read_queue<T>(&self, cx: Context, event: EventId, select: impl Fn(&Queue, &EventSale) -> T) -> BackendResult<Read<T>> {
+        let find = |ledger: &SeatLedger| ledger.event(event).and_then(|sale| Some(select(sale.queue()?, sale)));
         self.find_in_memory(cx, event, find).await?.ok_or(Failure::NotFound("queue"))
     }
 

@@ -17,7 +17,7 @@ use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    BackendResult, Context, Failure, ForwardedRequest, ForwardedResponse, Freshness, Headers, Measure, Owner, Shards,
+    BackendResult, Context, Failure, ForwardedRequest, ForwardedResponse, Freshness, Headers, Metric, Owner, Shards,
 };
 use boxoffice_api::server::api::Api;
 use boxoffice_cluster_config::ids::GroupId;
@@ -124,10 +124,10 @@ impl Service {
         tokio::time::sleep(DRAIN_TIME.1).await;
     }
 
-    pub(super) fn of_shards(&self) -> [Measure; 2] {
+    pub(super) fn of_shards(&self) -> [Metric; 2] {
         [
-            Measure::counter("shard_calls", "Calls of this node to holders of groups in other shards", self.raft.calls().sent()),
-            Measure::counter("shard_misrouted_calls", "Uses of a group that this node does not have; a bug", self.misrouted_count()),
+            Metric::counter("shard_calls", "Calls of this node to holders of groups in other shards", self.raft.calls().sent()),
+            Metric::counter("shard_misrouted_calls", "Uses of a group that this node does not have; a bug", self.misrouted_count()),
         ]
     }
 

@@ -29,7 +29,7 @@ use crate::service::payments::reconcile::StepOutcome;
 use crate::service::read_at;
 
 /// How often the outbox is checked while a query waits for it.
-const LOOK_EVERY: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// How long a node may take to fetch and store an archive file.
 const COPY_TIME: Duration = Duration::from_secs(30);
 
@@ -104,8 +104,8 @@ pub struct Activity {
 }
 
 impl Local<'_> {
-    pub(super) async fn seats<T>(self, look: impl FnOnce(&SeatLedger) -> T) -> BackendResult<Read<T>> {
-        self.service.read(self.cx, self.service.seat_ledger(self.group)?, look).await
+    pub(super) async fn seats<T>(self, select: impl FnOnce(&SeatLedger) -> T) -> BackendResult<Read<T>> {
+        self.service.read(self.cx, self.service.seat_ledger(self.group)?, select).await
     }
 
     fn round(self, ledger: &SeatLedger, event: EventId) -> Option<u64> {
@@ -141,7 +141,7 @@ impl Local<'_> {
         if Some(self.service.group(self.group)?.applied()) <= after {
             return self.done(None);
         }
-        let look = |ledger: &SeatLedger| {
+        let select = |ledger: &SeatLedger| {
             let sale = ledger.event(event)?;
             Some(Some(MapState {
                 layout: sale.plan_hash(),
@@ -155,7 +155,7 @@ impl Local<'_> {
                 round: self.round(ledger, event),
             }))
         };
-        self.service.find_in_memory(self.cx, event, look).await?.ok_or(Failure::NotFound("event"))
+        self.service.find_in_memory(self.cx, event, select).await?.ok_or(Failure::NotFound("event"))
     }
 
     pub(super) async fn plan_exists(self, plan: PlanHash) -> BackendResult<Read<bool>> {
@@ -167,12 +167,12 @@ impl Local<'_> {
     }
 
     pub(super) async fn ticket(self, event: EventId, ticket: TicketId) -> BackendResult<Read<Option<(TicketRecord, Option<TicketType>)>>> {
-        let look = |ledger: &SeatLedger| {
+        let select = |ledger: &SeatLedger| {
             let (sale, ticket) = (ledger.event(event)?, ledger.ticket(event, ticket)?);
             let ticket_type = ticket.ticket_type.and_then(|number| sale.terms().ticket_type(number).cloned());
             Some((ticket, ticket_type))
         };
-        let found = self.service.find(self.cx, self.service.seats(event)?, look).await?;
+        let found = self.service.find(self.cx, self.service.seats(event)?, select).await?;
         found.map_or_else(|| self.done(None), |found| Ok(found.map(Some)))
     }
 
@@ -279,7 +279,7 @@ impl Local<'_> {
             if Instant::now() > self.cx.deadline {
                 return Err(Failure::Overloaded(1_000));
             }
-            tokio::time::sleep(LOOK_EVERY).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 

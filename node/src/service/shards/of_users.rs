@@ -52,8 +52,8 @@ pub struct Contact {
 }
 
 impl Local<'_> {
-    pub(super) async fn accounts<T>(self, look: impl FnOnce(&AccountLedger) -> T) -> BackendResult<Read<T>> {
-        self.service.read(self.cx, self.service.account_ledger(self.group)?, look).await
+    pub(super) async fn accounts<T>(self, select: impl FnOnce(&AccountLedger) -> T) -> BackendResult<Read<T>> {
+        self.service.read(self.cx, self.service.account_ledger(self.group)?, select).await
     }
 
     pub(super) async fn token_state(self, user: UserId, version: u32, session: Option<SessionId>) -> BackendResult<Read<TokenState>> {

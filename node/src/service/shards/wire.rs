@@ -16,7 +16,7 @@ use minicbor::{Decode, Encode};
 use super::Ask;
 
 /// The holder's deadline is this much earlier than the caller's, so that a definite failure arrives in time.
-const WAY_BACK: Duration = Duration::from_millis(100);
+const RESPONSE_MARGIN: Duration = Duration::from_millis(100);
 
 /// A value that can be sent.
 pub trait Value: Encode<()> + for<'b> Decode<'b, ()> {}
@@ -165,7 +165,7 @@ pub fn open(request: &[u8]) -> Option<(u16, Context, &[u8])> {
         Some([one, other, ..]) => Freshness::AtLeastBoth(from_wire(*one), from_wire(*other)),
     };
     let left = Duration::from_millis(left_ms);
-    let deadline = Instant::now().checked_add(left.saturating_sub(WAY_BACK).max(left / 2))?;
+    let deadline = Instant::now().checked_add(left.saturating_sub(RESPONSE_MARGIN).max(left / 2))?;
     let cx = Context { deadline, freshness, from: None, request: RequestTag::from_halves(high, low), grant: None };
     Some((number, cx, request.get(decoder.position()..)?))
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    BackendResult, Caller, Catalog, Context, Drawing, EventView, Failure, Freshness, Page, Read, TicketFilter, TicketPage, TicketView,
+    BackendResult, Caller, Catalog, Context, EventView, Failure, Freshness, Page, Read, TicketFilter, TicketFormat, TicketPage, TicketView,
     Tickets, When,
 };
 use boxoffice_cluster_config::ids::GroupId;
@@ -78,7 +78,7 @@ impl Tickets for Service {
         Ok(read.map(|view| self.with_code(view)))
     }
 
-    async fn draw_ticket(&self, cx: Context, caller: Caller, id: TicketId, drawing: Drawing) -> BackendResult<Read<Bytes>> {
+    async fn draw_ticket(&self, cx: Context, caller: Caller, id: TicketId, drawing: TicketFormat) -> BackendResult<Read<Bytes>> {
         let Read { value: view, revision, age_ms } = self.ticket(cx, caller, id).await?;
         let (Some(event), Some(code)) = (view.event, view.code) else {
             let detail = match view.state {
@@ -88,7 +88,7 @@ impl Tickets for Service {
             };
             return Err(Failure::Rejected(Rejection::WrongState { detail: detail.into() }, revision));
         };
-        if drawing == Drawing::Pdf && !view.has_pdf {
+        if drawing == TicketFormat::Pdf && !view.has_pdf {
             let detail = "the ticket has letters that the fonts of the PDF lack: print it from the web page instead";
             return Err(Failure::Rejected(Rejection::WrongState { detail: detail.into() }, revision));
         }
@@ -96,8 +96,8 @@ impl Tickets for Service {
         let drawn = tokio::task::spawn_blocking(move || {
             let printed = Printed { ticket: &view.ticket, event: &event.event, venue: &event.venue, plan: &plan, code: &code };
             match drawing {
-                Drawing::Svg => svg::draw(&printed).map(String::into_bytes),
-                Drawing::Pdf => pdf::draw(&printed),
+                TicketFormat::Svg => svg::draw(&printed).map(String::into_bytes),
+                TicketFormat::Pdf => pdf::draw(&printed),
             }
         });
         let drawn = drawn.await.ok().flatten().ok_or_else(|| {

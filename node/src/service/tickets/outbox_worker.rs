@@ -24,7 +24,7 @@ const COMMANDS_MAX: usize = 16;
 
 /// Minimum time between two rounds. After a quiet period the first delivery is immediate. A round costs an entry in each group that it
 /// serves, so more rounds would cost as much as the sales themselves.
-const ROUNDS_APART: Duration = Duration::from_millis(150);
+const ROUND_INTERVAL: Duration = Duration::from_millis(150);
 /// While records wait for at least [`BUSY_SLOTS`] slots, the user groups take turns. Each is served within this many intervals.
 /// If all were served together, applying their records would delay the sales on the same nodes.
 const TURN_EVERY: usize = 4;
@@ -45,7 +45,7 @@ impl Cursor {
         let mut receivers: Vec<GroupId> = waiting.iter().copied().collect::<BTreeSet<_>>().into_iter().collect();
         if let Some((last, at)) = self.last.filter(|_| self.slot == 0 && waiting.len() >= BUSY_SLOTS) {
             // A round that is late makes up for those that it has missed.
-            let intervals = (now - at).div_duration_f64(ROUNDS_APART).round().clamp(1.0, TURN_EVERY as f64) as usize;
+            let intervals = (now - at).div_duration_f64(ROUND_INTERVAL).round().clamp(1.0, TURN_EVERY as f64) as usize;
             let served = receivers.partition_point(|receiver| *receiver <= last);
             receivers.rotate_left(served);
             receivers.truncate((receivers.len() * intervals).div_ceil(TURN_EVERY));
@@ -71,7 +71,7 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
             note(round != Some(0));
             match round {
                 Some(0) => break,
-                Some(_) => tokio::time::sleep_until(begun + ROUNDS_APART).await,
+                Some(_) => tokio::time::sleep_until(begun + ROUND_INTERVAL).await,
                 None => tokio::time::sleep_until(begun + PAUSE).await,
             }
         }
@@ -203,7 +203,7 @@ mod tests {
         let (mut turn, mut now) = (Cursor::default(), Instant::now());
         let busy: Vec<GroupId> = (0..BUSY_SLOTS as u32).map(|slot| GroupId(slot % 4)).collect();
         let mut after = |intervals: u32, waiting: &[GroupId], left_out: u32| {
-            (now, turn.slot) = (now + ROUNDS_APART * intervals, left_out);
+            (now, turn.slot) = (now + ROUND_INTERVAL * intervals, left_out);
             turn.receivers(waiting, now).iter().map(|group| group.0).collect::<Vec<_>>()
         };
         assert_eq!(after(0, &busy, 0), [0, 1, 2, 3], "the first delivery is immediate");

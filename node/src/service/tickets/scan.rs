@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use async_trait::async_trait;
 use boxoffice_api::backend::{
     BackendResult, Caller, Context, EventView, Failure, Found, Freshness, GateInput, GateView, Gates, OfflineScan, Read, RecordQuery,
-    Revision, ScanInput, ScanReport, ScanView, Shown, TicketKey, Uploaded, WriteContext, Written,
+    Revision, ScanInput, ScanMethod, ScanReport, ScanView, TicketKey, Uploaded, WriteContext, Written,
 };
 use boxoffice_api::wire::{Named, Text};
 use boxoffice_cluster_config::groups::CATALOG;
@@ -163,10 +163,10 @@ impl Gates for Service {
 
 impl Service {
     /// What a gate was shown; `None` for a code that is not valid. A ticket from the door list belongs to the gate's event.
-    fn claim(&self, shown: &Shown, event: Option<EventId>) -> Option<Claim> {
+    fn claim(&self, shown: &ScanMethod, event: Option<EventId>) -> Option<Claim> {
         match shown {
-            Shown::Ticket(ticket) => Some(Claim { event: event?, ticket: *ticket, epoch: 0 }),
-            Shown::Code(code) => {
+            ScanMethod::Ticket(ticket) => Some(Claim { event: event?, ticket: *ticket, epoch: 0 }),
+            ScanMethod::Code(code) => {
                 let pass = self.tickets.keyring.verify(&from_keyboard_input(code))?;
                 Some(Claim { event: pass.event, ticket: pass.ticket, epoch: pass.epoch })
             }
@@ -219,7 +219,7 @@ struct GateScan<'a> {
     gate: &'a str,
     nonce: &'a str,
     direction: Direction,
-    shown: &'a Shown,
+    shown: &'a ScanMethod,
     claim: Option<Claim>,
     offline_at: Option<Timestamp>,
     by: Option<UserId>,
@@ -234,7 +234,7 @@ impl GateScan<'_> {
         let claim = self.claim.map_or((0, 0), |claim| (claim.ticket.0, claim.epoch));
         // Codes that could not be verified differ only by their text.
         let code = match self.shown {
-            Shown::Code(code) if self.claim.is_none() => code,
+            ScanMethod::Code(code) if self.claim.is_none() => code,
             _ => "",
         };
         let direction = [self.direction as u8];
@@ -252,7 +252,7 @@ impl GateScan<'_> {
             doors: self.view.event.doors(),
             offline_at: self.offline_at,
             by: self.by,
-            is_by_hand: matches!(self.shown, Shown::Ticket(_)),
+            is_by_hand: matches!(self.shown, ScanMethod::Ticket(_)),
             day_began: day_began(at, &self.view.venue.time_zone).unwrap_or(Timestamp(0)),
         })
     }

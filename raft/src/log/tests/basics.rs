@@ -5,7 +5,7 @@ use super::*;
 
 #[test]
 fn entries_are_readable_at_once_and_acknowledged_after_one_sync() {
-    let mut rig = Rig::new();
+    let mut rig = TestLog::new();
     let (acks, syncs) = (Acks::default(), rig.disk.syncs());
     for group in 1..=3 {
         rig.group(group).append(entries(group, 1, 1..11, 50), acks.done(group));
@@ -22,7 +22,7 @@ fn entries_are_readable_at_once_and_acknowledged_after_one_sync() {
 
 #[test]
 fn old_entries_come_from_the_disk_and_are_the_same() {
-    let mut rig = Rig::new();
+    let mut rig = TestLog::new();
     let all: Vec<Entry> = (0..5).flat_map(|term| entries(1, term + 1, 1 + term * 40..1 + (term + 1) * 40, 150)).collect();
     for part in all.chunks(7) {
         rig.append(1, part.to_vec());
@@ -44,7 +44,7 @@ fn old_entries_come_from_the_disk_and_are_the_same() {
 
 #[test]
 fn a_vote_shows_when_it_is_durable_and_stays_in_order() {
-    let mut rig = Rig::new();
+    let mut rig = TestLog::new();
     let acks = Acks::default();
     let group = rig.group(4);
     let vote = |term, committed| Vote { term, node: 2, committed };
@@ -61,7 +61,7 @@ fn a_vote_shows_when_it_is_durable_and_stays_in_order() {
 
 #[test]
 fn truncate_then_append_overwrites() {
-    let mut rig = Rig::new();
+    let mut rig = TestLog::new();
     rig.append(1, entries(1, 1, 1..21, 100));
     let group = rig.group(1);
     group.truncate_after(Some(12));
@@ -82,7 +82,7 @@ fn truncate_then_append_overwrites() {
 
 #[test]
 fn an_append_in_the_queue_is_not_mistaken_for_its_successor() {
-    let mut rig = Rig::new();
+    let mut rig = TestLog::new();
     let group = rig.group(1);
     let acks = Acks::default();
     for round in 1..6 {
@@ -101,7 +101,7 @@ fn an_append_in_the_queue_is_not_mistaken_for_its_successor() {
 
 #[test]
 fn purge_moves_the_start_also_beyond_the_end() {
-    let mut rig = Rig::new();
+    let mut rig = TestLog::new();
     rig.append(1, entries(1, 1, 1..31, 100));
     rig.append(2, entries(2, 1, 1..31, 100));
     let group = rig.group(1);
@@ -119,7 +119,7 @@ fn purge_moves_the_start_also_beyond_the_end() {
 
 #[test]
 fn purge_truncate_and_committed_cause_no_sync_of_their_own() {
-    let mut rig = Rig::new();
+    let mut rig = TestLog::new();
     rig.append(1, entries(1, 1, 1..31, 100));
     let (syncs, frames) = (rig.disk.syncs(), rig.log.stats().frames);
     let group = rig.group(1);
@@ -139,7 +139,7 @@ fn purge_truncate_and_committed_cause_no_sync_of_their_own() {
 
 #[test]
 fn what_can_wait_does_not_hold_up_what_cannot() {
-    let mut rig = Rig::new();
+    let mut rig = TestLog::new();
     let (group, acks) = (rig.group(1), Acks::default());
     group.purge(id(1, 1));
     // Exactly as much as fits into one frame, so that the purge is taken from the queue alone.
@@ -151,7 +151,7 @@ fn what_can_wait_does_not_hold_up_what_cannot() {
 
 #[test]
 fn committed_is_never_beyond_the_last_entry() {
-    let mut rig = Rig::new();
+    let mut rig = TestLog::new();
     rig.group(1).save_committed(id(1, 8));
     assert_eq!(rig.group(1).state().committed, None);
     rig.append(1, entries(1, 1, 1..6, 10));
@@ -162,7 +162,7 @@ fn committed_is_never_beyond_the_last_entry() {
 
 #[test]
 fn wrong_appends_are_refused_and_change_nothing() {
-    let mut rig = Rig::new();
+    let mut rig = TestLog::new();
     rig.append(1, entries(1, 1, 1..6, 10));
     let (group, acks) = (rig.group(1), Acks::default());
     group.append(entries(1, 1, 7..8, 10), acks.done(()));
@@ -183,7 +183,7 @@ fn wrong_appends_are_refused_and_change_nothing() {
 
 #[test]
 fn a_large_append_becomes_several_frames_and_one_acknowledgement() {
-    let mut rig = Rig::new();
+    let mut rig = TestLog::new();
     let frames = rig.log.stats().frames;
     let mixed = [entries(1, 1, 1..100, 300), entries(1, 2, 100..150, 300)].concat();
     rig.append(1, mixed.clone());
@@ -195,7 +195,7 @@ fn a_large_append_becomes_several_frames_and_one_acknowledgement() {
 
 #[test]
 fn a_barrier_waits_for_what_is_held_back() {
-    let mut rig = Rig::new();
+    let mut rig = TestLog::new();
     rig.append(1, entries(1, 1, 1..9, 10));
     let (group, acks) = (rig.group(1), Acks::default());
     group.truncate_after(Some(3));
@@ -207,13 +207,13 @@ fn a_barrier_waits_for_what_is_held_back() {
     rig.disk.restart();
     let disk = rig.disk.clone();
     drop(rig);
-    let rig = Rig::open(&disk, options()).unwrap();
+    let rig = TestLog::open(&disk, options()).unwrap();
     assert_eq!(read_all(&rig.group(1)), entries(1, 1, 1..4, 10));
 }
 
 #[test]
 fn a_dropped_group_is_gone_and_may_come_back() {
-    let mut rig = Rig::new();
+    let mut rig = TestLog::new();
     rig.append(1, entries(1, 1, 1..9, 10));
     rig.append(2, entries(2, 1, 1..9, 10));
     let acks = Acks::default();
@@ -231,7 +231,7 @@ fn a_dropped_group_is_gone_and_may_come_back() {
 
 #[test]
 fn callbacks_may_use_the_log() {
-    let mut rig = Rig::new();
+    let mut rig = TestLog::new();
     let (group, acks) = (rig.group(1), Acks::default());
     let (again, done) = (group.clone(), acks.done("second"));
     group.append(
@@ -247,7 +247,7 @@ fn callbacks_may_use_the_log() {
 
 #[test]
 fn a_closed_log_refuses_writes_but_completes_accepted_ones() {
-    let mut rig = Rig::new();
+    let mut rig = TestLog::new();
     let (group, acks) = (rig.group(1), Acks::default());
     group.append(entries(1, 1, 1..4, 10), acks.done("before"));
     rig.log.handle.shared.close_with(LogError::Closed, false);
@@ -261,9 +261,9 @@ fn a_closed_log_refuses_writes_but_completes_accepted_ones() {
 
 #[test]
 fn one_directory_has_one_log() {
-    let mut rig = Rig::new();
+    let mut rig = TestLog::new();
     rig.append(1, entries(1, 1, 1..4, 10));
-    assert!(matches!(Rig::open(&rig.disk, options()), Err(LogError::InUse { .. })));
+    assert!(matches!(TestLog::open(&rig.disk, options()), Err(LogError::InUse { .. })));
     let rig = rig.reopen(options());
     assert_eq!(read_all(&rig.group(1)).len(), 3);
 }

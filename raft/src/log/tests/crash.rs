@@ -54,7 +54,7 @@ impl Workload {
     }
 
     /// Makes one call on a random group, or runs a loop for one step.
-    fn step(&mut self, rig: &mut Rig) {
+    fn step(&mut self, rig: &mut TestLog) {
         let group = 1 + self.rng.u32(..3);
         let log = rig.group(group);
         let history = self.groups.get_mut(&group).unwrap();
@@ -128,7 +128,7 @@ impl Workload {
 
     /// Checks that each group is in a state after some call that is not older than the last acknowledged one. The workload continues from
     /// that state.
-    fn check(&mut self, rig: &Rig, what: &str) {
+    fn check(&mut self, rig: &TestLog, what: &str) {
         self.collect();
         self.acks = Acks::default();
         for (group, history) in &mut self.groups {
@@ -149,7 +149,7 @@ fn crash_options() -> LogOptions {
 }
 
 /// Runs until the disk fails or `steps` are done.
-fn run(work: &mut Workload, rig: &mut Rig, steps: usize) {
+fn run(work: &mut Workload, rig: &mut TestLog, steps: usize) {
     for _ in 0..steps {
         if rig.disk.is_down() {
             break;
@@ -160,10 +160,10 @@ fn run(work: &mut Workload, rig: &mut Rig, steps: usize) {
 }
 
 /// Opens the log after `cuts` interrupted attempts.
-fn reopen_under_fire(disk: &SimDisk, rng: &mut Rng, cuts: u64, what: &str) -> Rig {
+fn reopen_under_fire(disk: &SimDisk, rng: &mut Rng, cuts: u64, what: &str) -> TestLog {
     for cut in 0..cuts {
         disk.crash_at(1 + rng.u64(..6));
-        if let Ok(mut rig) = Rig::open(disk, crash_options()) {
+        if let Ok(mut rig) = TestLog::open(disk, crash_options()) {
             rig.keeper.step();
             drop(rig);
         }
@@ -174,14 +174,14 @@ fn reopen_under_fire(disk: &SimDisk, rng: &mut Rng, cuts: u64, what: &str) -> Ri
         }
         disk.restart();
     }
-    Rig::open(disk, crash_options()).unwrap_or_else(|error| panic!("{what}: {error}"))
+    TestLog::open(disk, crash_options()).unwrap_or_else(|error| panic!("{what}: {error}"))
 }
 
 /// Runs a log three times, each time until a crash. False if the first run completed before `first_cut`.
 fn crash_and_check(seed: u64, first_cut: u64, kill: bool) -> bool {
     let what = format!("seed {seed}, cut at operation {first_cut}, kill {kill}");
     let disk = SimDisk::new();
-    let mut rig = Rig::open(&disk, crash_options()).unwrap();
+    let mut rig = TestLog::open(&disk, crash_options()).unwrap();
     let mut work = Workload::new(seed);
     let mut rng = Rng::with_seed(seed ^ first_cut << 20);
     disk.crash_at(first_cut);

@@ -16,8 +16,8 @@ fn content(log: &Log) -> Content {
 }
 
 /// A log of three groups over three segments. The last frame holds one entry of group 1. Returns the content before and after it.
-fn build() -> (Rig, Content, Content) {
-    let mut rig = Rig::open(&SimDisk::new(), small()).unwrap();
+fn build() -> (TestLog, Content, Content) {
+    let mut rig = TestLog::open(&SimDisk::new(), small()).unwrap();
     let mut round = 0;
     while segment_paths(&rig.disk).len() < 3 {
         let acks = Acks::default();
@@ -41,7 +41,7 @@ fn build() -> (Rig, Content, Content) {
 
 /// Opens a damaged copy. `None`: it was refused as damaged.
 fn open_copy(disk: &SimDisk, what: &str) -> Option<Content> {
-    match Rig::open(disk, small()) {
+    match TestLog::open(disk, small()) {
         Ok(rig) => Some(content(&rig.log)),
         Err(LogError::Damaged { segment, .. }) => {
             assert!(segment <= 4, "{what}");
@@ -104,7 +104,7 @@ fn the_refusal_says_where_and_what_to_do() {
     let clean = rig.disk.fork();
     assert!(rig.disk.flip(&path, 1000, 1));
     let before: Vec<_> = segment_paths(&rig.disk).iter().map(|path| rig.disk.content(path)).collect();
-    let Err(error) = Rig::open(&rig.disk, small()) else { panic!("a damaged log was opened") };
+    let Err(error) = TestLog::open(&rig.disk, small()) else { panic!("a damaged log was opened") };
     let LogError::Damaged { segment, offset, groups, .. } = &error else { panic!("{error}") };
     assert!((*segment, groups.as_slice()) == (2, &[1, 2, 3]) && *offset <= 1000 && *offset > 500, "{error}");
     for part in ["segment 2", "[1, 2, 3]", "cluster remove"] {
@@ -112,7 +112,7 @@ fn the_refusal_says_where_and_what_to_do() {
     }
     let after: Vec<_> = segment_paths(&rig.disk).iter().map(|path| rig.disk.content(path)).collect();
     assert!(before == after, "a refused log is left as it was");
-    assert!(Rig::open(&clean, small()).is_ok());
+    assert!(TestLog::open(&clean, small()).is_ok());
 }
 
 #[test]
@@ -124,7 +124,7 @@ fn a_missing_segment_is_noticed() {
     for (at, expected) in [(1, Some(2)), (2, Some(3))] {
         let copy = rig.disk.fork();
         copy.remove(&paths[at]).unwrap();
-        match Rig::open(&copy, small()) {
+        match TestLog::open(&copy, small()) {
             Err(LogError::Damaged { segment, .. }) => assert_eq!(Some(segment), expected),
             Ok(_) => panic!("opened without segment {}", at + 1),
             Err(error) => panic!("{error}"),
@@ -154,7 +154,7 @@ fn a_file_cut_short_is_refused_unless_only_unused_bytes_are_gone() {
 
 #[test]
 fn damage_under_a_running_log_is_seen_by_the_read() {
-    let mut rig = Rig::new();
+    let mut rig = TestLog::new();
     for first in (1..100).step_by(3) {
         rig.append(1, entries(1, 1, first..first + 3, 100));
     }
@@ -178,7 +178,7 @@ fn a_torn_tail_is_dropped_and_the_log_continues() {
     assert!(rig.disk.flip(&path, end - 100, 1));
     let disk = rig.disk.clone();
     drop(rig);
-    let mut rig = Rig::open(&disk, small()).unwrap();
+    let mut rig = TestLog::open(&disk, small()).unwrap();
     assert_eq!(content(&rig.log), before);
     let next = rig.group(1).state().last.unwrap().index + 1;
     rig.append(1, entries(1, 20, next..next + 30, 100));

@@ -8,7 +8,7 @@ fn full_options() -> LogOptions {
 }
 
 /// Appends without waiting, until the writer has nothing to do or no room.
-fn queue(rig: &mut Rig, acks: &Acks<u64>, indexes: std::ops::Range<u64>) -> Step {
+fn queue(rig: &mut TestLog, acks: &Acks<u64>, indexes: std::ops::Range<u64>) -> Step {
     for index in indexes {
         rig.group(1).append(entries(1, 1, index..index + 1, 500), acks.done(index));
     }
@@ -20,7 +20,7 @@ fn queue(rig: &mut Rig, acks: &Acks<u64>, indexes: std::ops::Range<u64>) -> Step
 #[test]
 fn a_full_disk_stops_proposals_keeps_reads_and_heals() {
     let disk = SimDisk::new();
-    let mut rig = Rig::open(&disk, full_options()).unwrap();
+    let mut rig = TestLog::open(&disk, full_options()).unwrap();
     let acks = Acks::default();
     queue(&mut rig, &acks, 1..11);
     rig.settle_all();
@@ -59,7 +59,7 @@ fn a_full_disk_stops_proposals_keeps_reads_and_heals() {
 fn a_crash_while_the_disk_is_full_loses_nothing_acknowledged() {
     for seed in 0..20 {
         let disk = SimDisk::new();
-        let mut rig = Rig::open(&disk, full_options()).unwrap();
+        let mut rig = TestLog::open(&disk, full_options()).unwrap();
         let acks = Acks::default();
         queue(&mut rig, &acks, 1..4);
         disk.set_capacity(Some(disk.used() + seed * 700));
@@ -68,7 +68,7 @@ fn a_crash_while_the_disk_is_full_loses_nothing_acknowledged() {
         drop(rig);
         disk.crash(seed);
         disk.restart();
-        let mut rig = Rig::open(&disk, full_options()).unwrap();
+        let mut rig = TestLog::open(&disk, full_options()).unwrap();
         let found = read_all(&rig.group(1)).len();
         assert!(found >= acked, "seed {seed}: {found} of {acked}");
         disk.set_capacity(None);
@@ -82,7 +82,7 @@ fn a_crash_while_the_disk_is_full_loses_nothing_acknowledged() {
 #[test]
 fn a_full_queue_is_reported_before_it_hurts() {
     let disk = SimDisk::new();
-    let mut rig = Rig::open(&disk, LogOptions { queue_bytes: 5000, ..options() }).unwrap();
+    let mut rig = TestLog::open(&disk, LogOptions { queue_bytes: 5000, ..options() }).unwrap();
     let acks = Acks::default();
     for index in 1..=9 {
         rig.group(1).append(entries(1, 1, index..index + 1, 500), acks.done(index));
@@ -96,7 +96,7 @@ fn a_full_queue_is_reported_before_it_hurts() {
 #[test]
 fn closing_on_a_full_disk_reports_what_was_not_written() {
     let disk = SimDisk::new();
-    let mut rig = Rig::open(&disk, options()).unwrap();
+    let mut rig = TestLog::open(&disk, options()).unwrap();
     let acks = Acks::default();
     disk.set_capacity(Some(disk.used()));
     while queue(&mut rig, &acks, acks.ok().len() as u64 + 1..acks.ok().len() as u64 + 3) != Step::Blocked {}
@@ -108,7 +108,7 @@ fn closing_on_a_full_disk_reports_what_was_not_written() {
 
 #[test]
 fn a_failed_sync_is_fatal_and_nothing_is_acknowledged() {
-    let mut rig = Rig::new();
+    let mut rig = TestLog::new();
     let acks = Acks::default();
     rig.disk.fail_sync_at(1);
     rig.group(1).append(entries(1, 1, 1..2, 10), acks.done("entry"));
@@ -126,7 +126,7 @@ fn a_failed_sync_is_fatal_and_nothing_is_acknowledged() {
 
 #[test]
 fn a_failed_write_is_fatal() {
-    let mut rig = Rig::new();
+    let mut rig = TestLog::new();
     let acks = Acks::default();
     rig.disk.fail_writes(true);
     rig.group(1).append(entries(1, 1, 1..2, 10), acks.done(()));
@@ -137,7 +137,7 @@ fn a_failed_write_is_fatal() {
 #[test]
 fn what_a_restart_finds_after_a_failed_sync_is_made_durable_first() {
     for seed in 0..20 {
-        let mut rig = Rig::new();
+        let mut rig = TestLog::new();
         rig.append(1, entries(1, 1, 1..4, 300));
         rig.disk.fail_sync_at(1);
         rig.group(1).append(entries(1, 1, 4..9, 300), Acks::default().done(()));
@@ -146,12 +146,12 @@ fn what_a_restart_finds_after_a_failed_sync_is_made_durable_first() {
         drop(rig);
         disk.kill();
         disk.restart();
-        let rig = Rig::open(&disk, options()).unwrap();
+        let rig = TestLog::open(&disk, options()).unwrap();
         assert_eq!(read_all(&rig.group(1)), entries(1, 1, 1..9, 300), "the page cache still has the frame, the disk does not");
         drop(rig);
         disk.crash(seed);
         disk.restart();
-        let rig = Rig::open(&disk, options()).unwrap();
+        let rig = TestLog::open(&disk, options()).unwrap();
         assert_eq!(read_all(&rig.group(1)), entries(1, 1, 1..9, 300), "seed {seed}: what was shown stays");
     }
 }

@@ -56,7 +56,7 @@ fn call() -> impl Strategy<Value = Call> {
 }
 
 struct Run {
-    rig: Option<Rig>,
+    rig: Option<TestLog>,
     models: BTreeMap<u32, Model>,
     term: u64,
 }
@@ -66,7 +66,7 @@ fn run_options() -> LogOptions {
 }
 
 impl Run {
-    fn rig(&mut self) -> &mut Rig {
+    fn rig(&mut self) -> &mut TestLog {
         self.rig.as_mut().unwrap()
     }
 
@@ -154,7 +154,7 @@ proptest! {
 
     #[test]
     fn behaves_like_a_map(calls in proptest::collection::vec(call(), 1..120)) {
-        let mut run = Run { rig: Some(Rig::open(&SimDisk::new(), run_options()).unwrap()), models: BTreeMap::new(), term: 1 };
+        let mut run = Run { rig: Some(TestLog::open(&SimDisk::new(), run_options()).unwrap()), models: BTreeMap::new(), term: 1 };
         for call in calls {
             let reopened = matches!(call, Call::Reopen);
             run.call(call);

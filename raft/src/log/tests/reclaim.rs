@@ -3,7 +3,7 @@
 use super::*;
 
 /// Fills the log with entries of group 1, purging all but the last ten, until `segments` more segments are started.
-fn churn(rig: &mut Rig, segments: u64) {
+fn churn(rig: &mut TestLog, segments: u64) {
     let start = rig.writer.active.number;
     while rig.writer.active.number < start + segments {
         let next = rig.group(1).state().last.map_or(1, |last| last.index + 1);
@@ -17,7 +17,7 @@ fn churn(rig: &mut Rig, segments: u64) {
 
 #[test]
 fn segments_without_live_entries_are_used_again() {
-    let mut rig = Rig::new();
+    let mut rig = TestLog::new();
     churn(&mut rig, 20);
     let stats = rig.log.stats();
     assert!(stats.segments <= 2, "{stats:?}");
@@ -31,7 +31,7 @@ fn segments_without_live_entries_are_used_again() {
 
 #[test]
 fn an_unsynced_purge_keeps_the_segment() {
-    let mut rig = Rig::new();
+    let mut rig = TestLog::new();
     for next in (1..100).step_by(5) {
         rig.append(1, entries(1, 1, next..next + 5, 300));
     }
@@ -46,7 +46,7 @@ fn an_unsynced_purge_keeps_the_segment() {
 
 #[test]
 fn recycled_segments_never_bring_back_old_records() {
-    let mut rig = Rig::new();
+    let mut rig = TestLog::new();
     churn(&mut rig, 12);
     let active = rig.log.handle.shared.segments.path(rig.writer.active.number);
     let old = rig.disk.content(&active).unwrap()[usize::try_from(rig.writer.active.offset).unwrap()..].to_vec();
@@ -56,7 +56,7 @@ fn recycled_segments_never_bring_back_old_records() {
         let disk = rig.disk.fork();
         disk.crash(seed);
         disk.restart();
-        let again = Rig::open(&disk, options()).unwrap();
+        let again = TestLog::open(&disk, options()).unwrap();
         assert_eq!((again.group(1).state(), read_all(&again.group(1))), before);
     }
 }
@@ -64,7 +64,7 @@ fn recycled_segments_never_bring_back_old_records() {
 #[test]
 fn an_idle_group_is_reported_and_then_moved() {
     let limit = LogOptions { reclaim_bytes: 64 << 10, ..options() };
-    let mut rig = Rig::open(&SimDisk::new(), limit.clone()).unwrap();
+    let mut rig = TestLog::open(&SimDisk::new(), limit.clone()).unwrap();
     let idle = [entries(2, 1, 1..4, 200), entries(2, 3, 4..6, 100)].concat();
     rig.append(2, idle.clone());
     rig.append(3, entries(3, 1, 1..3, 100));
@@ -87,7 +87,7 @@ fn an_idle_group_is_reported_and_then_moved() {
         let disk = rig.disk.fork();
         disk.crash(seed);
         disk.restart();
-        let mut again = Rig::open(&disk, limit.clone()).unwrap();
+        let mut again = TestLog::open(&disk, limit.clone()).unwrap();
         assert_eq!(read_all(&again.group(2)), idle);
         assert_eq!(read_all(&again.group(3)), entries(3, 1, 2..3, 100));
         again.group(2).truncate_after(Some(4));
@@ -100,7 +100,7 @@ fn an_idle_group_is_reported_and_then_moved() {
 #[test]
 fn a_group_that_snapshots_when_reported_is_not_moved() {
     let limit = LogOptions { reclaim_bytes: 64 << 10, ..options() };
-    let mut rig = Rig::open(&SimDisk::new(), limit).unwrap();
+    let mut rig = TestLog::open(&SimDisk::new(), limit).unwrap();
     rig.append(2, entries(2, 1, 1..6, 200));
     for _ in 0..30 {
         churn(&mut rig, 1);
@@ -118,7 +118,7 @@ fn moving_survives_a_power_cut_at_every_operation() {
     let limit = LogOptions { reclaim_bytes: 32 << 10, ..options() };
     for at in 1..400 {
         let disk = SimDisk::new();
-        let mut rig = Rig::open(&disk, limit.clone()).unwrap();
+        let mut rig = TestLog::open(&disk, limit.clone()).unwrap();
         rig.append(2, entries(2, 1, 1..6, 200));
         disk.crash_at(at);
         let mut next = 1;
@@ -134,7 +134,7 @@ fn moving_survives_a_power_cut_at_every_operation() {
         drop(rig);
         disk.crash(at);
         disk.restart();
-        let rig = Rig::open(&disk, limit.clone()).unwrap_or_else(|error| panic!("cut at {at}: {error}"));
+        let rig = TestLog::open(&disk, limit.clone()).unwrap_or_else(|error| panic!("cut at {at}: {error}"));
         assert_eq!(read_all(&rig.group(2)), entries(2, 1, 1..6, 200), "cut at {at}");
         if done {
             return println!("moved twice within {at} operations");

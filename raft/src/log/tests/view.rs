@@ -9,7 +9,7 @@ fn view(disk: &SimDisk) -> Result<LogView, LogError> {
 
 #[test]
 fn a_view_sees_what_a_start_would_and_changes_nothing() {
-    let mut rig = Rig::new();
+    let mut rig = TestLog::new();
     rig.append(1, entries(1, 1, 1..60, 700));
     rig.append(2, entries(2, 3, 1..4, 50));
     rig.group(1).save_vote(Vote { term: 4, node: 2, committed: true }, Box::new(|_| {}));
@@ -34,5 +34,5 @@ fn a_view_sees_what_a_start_would_and_changes_nothing() {
     drop(seen);
     let after: Vec<_> = segment_paths(&disk).iter().map(|path| disk.open(path).unwrap().size().unwrap()).collect();
     assert_eq!(before, after);
-    assert_eq!(read_all(&Rig::open(&disk, options()).unwrap().group(1)), all);
+    assert_eq!(read_all(&TestLog::open(&disk, options()).unwrap().group(1)), all);
 }

@@ -35,7 +35,7 @@ pub async fn check(world: &World) {
     tokio::time::sleep(COMMITS_WRITTEN).await;
     let nodes: BTreeSet<u64> = world.groups().filter_map(|group| world.up_with(group).first().copied()).collect();
     let dirs: anyhow::Result<Vec<DataDir>> = nodes.iter().map(|node| stop(world, *node)).collect();
-    if let Err(error) = dirs.and_then(|dirs| look(world, &dirs)) {
+    if let Err(error) = dirs.and_then(|dirs| check_cuts(world, &dirs)) {
         world.trace.violation("files_unreadable", format!("nodes {nodes:?}: {error:#}"));
     }
 }
@@ -46,7 +46,7 @@ fn stop(world: &World, node: u64) -> anyhow::Result<DataDir> {
     Ok(DataDir::open_on(Arc::new(world.disks[&node].clone()), Path::new(DATA_DIR))?)
 }
 
-fn look(world: &World, dirs: &[DataDir]) -> anyhow::Result<()> {
+fn check_cuts(world: &World, dirs: &[DataDir]) -> anyhow::Result<()> {
     for at_us in moments(world, dirs)? {
         let machines = match replay_all(world, dirs, Until::Time(at_us)) {
             Ok(machines) => machines,

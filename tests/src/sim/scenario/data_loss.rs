@@ -33,7 +33,7 @@ impl Nemesis {
         self.end_current_faults().await;
         let Some(node) = self.rng.pick(&self.world.up()) else { return };
         let loss = self.rng.pick(&[Loss::Disk, Loss::OldCopy, Loss::RolledBack]).unwrap_or(Loss::Disk);
-        let mut away: Vec<u64> = self.world.shard_mates(node).into_iter().filter(|other| *other != node).collect();
+        let mut away: Vec<u64> = self.world.shard_peers(node).into_iter().filter(|other| *other != node).collect();
         away.truncate(away.len() / 2);
         let knowing: Vec<u64> = self.world.nodes().into_iter().filter(|other| *other != node && !away.contains(other)).collect();
         self.world.trace.log(|| format!("{loss:?} of node {node}; nodes down: {away:?}, nodes that know its data: {knowing:?}"));

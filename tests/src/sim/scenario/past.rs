@@ -52,8 +52,8 @@ impl Past {
             sleep(PAUSE).await;
         }
         for seat in (0..ORDERS).map(SeatIndex) {
-            if let Done::Hold(held) = past.insist(Op::Hold(event, vec![seat], None)).await {
-                past.insist(Op::Pay(event, held.hold)).await;
+            if let Done::Hold(held) = past.retry(Op::Hold(event, vec![seat], None)).await {
+                past.retry(Op::Pay(event, held.hold)).await;
             }
         }
         past.orders = history.purchases(buyer);
@@ -131,7 +131,7 @@ impl Past {
     /// Refunds a cent. Returns when that is acknowledged.
     pub(super) async fn refund(&self) {
         let (hold, order) = self.orders[0];
-        self.insist(Op::Refund(hold, order, Refund::Goodwill(1))).await;
+        self.retry(Op::Refund(hold, order, Refund::Goodwill(1))).await;
     }
 
     /// Reads the order that [`Past::refund`] changes, and checks it.
@@ -143,8 +143,8 @@ impl Past {
     }
 
     /// Reads the ledger of the event's group on a running node.
-    pub(super) fn inspect<T>(&self, node: u64, look: impl FnOnce(&SeatLedger) -> T) -> Option<T> {
-        self.world.inspect(node, |live| live.seats(self.world.event_group(self.event), look))?
+    pub(super) fn inspect<T>(&self, node: u64, select: impl FnOnce(&SeatLedger) -> T) -> Option<T> {
+        self.world.inspect(node, |live| live.seats(self.world.event_group(self.event), select))?
     }
 
     /// The commands that created the event, that archived it and that recall it. Empty unless the node has it archived, in an intact file.
@@ -183,7 +183,7 @@ impl Past {
     }
 
     /// Repeats a write until it is complete, or the run has found a violation.
-    async fn insist(&self, op: Op) -> Done {
+    async fn retry(&self, op: Op) -> Done {
         let intent = self.intend(op);
         loop {
             let done = settle(&self.world, &self.history, &self.rng, &intent, TRIES).await.unwrap_or(Done::Pending);

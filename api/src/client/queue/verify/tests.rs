@@ -139,11 +139,11 @@ fn an_honest_record_has_no_contradictions() {
     assert_eq!(audit.places, [expected]);
 }
 
-type Lie = fn(&mut QueueRecord);
+type Forgery = fn(&mut QueueRecord);
 
 #[test]
 fn every_lie_is_found() {
-    let lies: [(Lie, &str); 20] = [
+    let lies: [(Forgery, &str); 20] = [
         (|record| record.people[5].0 ^= 1, "the join list does not have its published root"),
         (|record| record.people[5].0 ^= 1, "the list of the 30 people who joined early does not have its published root"),
         (|record| record.people.truncate(39), "the join list does not have its published root"),
@@ -222,7 +222,7 @@ fn invent_a_value(record: &mut QueueRecord) {
     result.beacon_value = Some(signature.value());
 }
 
-fn check_lies(lies: &[(Lie, &str)]) {
+fn check_lies(lies: &[(Forgery, &str)]) {
     for (lie, expected) in lies {
         let mut record = entered(joined(30, 10), 30);
         lie(&mut record);

@@ -98,7 +98,7 @@ pub async fn resolve(
     event.venue = named.as_ref().map_or(event.venue, |venue| venue.id);
     if let Some(hash) = hash {
         event.plan = hash;
-        place.layout = found(app.offers.layout(&*app.backend, cx, hash).await)?;
+        place.layout = found(app.price_lists.layout(&*app.backend, cx, hash).await)?;
         if place.layout.is_none() {
             check.add_problem("/plan", "no_such_layout", "this layout does not exist: upload it with POST /layout");
         }

@@ -45,11 +45,11 @@ impl Random {
 
 /// How people behave. Times in seconds.
 #[derive(Clone, Copy)]
-struct Habits {
+struct BuyerBehaviour {
     active_max: u32,
     rate_max: u32,
     session: Millis,
-    look: f64,
+    choose: f64,
     pay: f64,
     poll: f64,
     ttl: u64,
@@ -57,11 +57,11 @@ struct Habits {
     expire: f64,
 }
 
-const REAL: Habits = Habits {
+const REAL: BuyerBehaviour = BuyerBehaviour {
     active_max: 20_000,
     rate_max: 2_000,
     session: Millis::from_mins(10),
-    look: 45.0,
+    choose: 45.0,
     pay: 100.0,
     poll: 5.0,
     ttl: 480,
@@ -69,8 +69,16 @@ const REAL: Habits = Habits {
 };
 
 /// A load test, in which people act sixty times as fast.
-const FAST: Habits =
-    Habits { active_max: 5_000, rate_max: 3_000, session: Millis::from_secs(10), look: 1.0, pay: 2.0, poll: 2.0, ttl: 120, expire: 0.0 };
+const FAST: BuyerBehaviour = BuyerBehaviour {
+    active_max: 5_000,
+    rate_max: 3_000,
+    session: Millis::from_secs(10),
+    choose: 1.0,
+    pay: 2.0,
+    poll: 2.0,
+    ttl: 120,
+    expire: 0.0,
+};
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Event {
@@ -80,7 +88,7 @@ enum Event {
 }
 
 #[derive(Debug, Default)]
-struct Course {
+struct SaleResult {
     /// When 90, 99 and 100 % of the seats were sold.
     sold_at: [u64; 3],
     entered: u32,
@@ -91,9 +99,10 @@ struct Course {
 }
 
 /// Sells all seats. `drawn` people joined early, `late` others join in second `late_at`, and a share of all of them stays away.
-fn sale(drawn: u64, (late, late_at): (u64, u64), stay_away: f64, habits: Habits) -> Course {
+fn sale(drawn: u64, (late, late_at): (u64, u64), stay_away: f64, habits: BuyerBehaviour) -> SaleResult {
     let terms = terms(habits.active_max, habits.rate_max, habits.session);
-    let (mut random, mut admission, mut course) = (Random(fastrand::Rng::with_seed(1)), Admission::new(habits.rate_max), Course::default());
+    let (mut random, mut admission, mut result) =
+        (Random(fastrand::Rng::with_seed(1)), Admission::new(habits.rate_max), SaleResult::default());
     if drawn == 0 {
         admission.threshold = FIRST_LATE;
     }
@@ -109,7 +118,7 @@ fn sale(drawn: u64, (late, late_at): (u64, u64), stay_away: f64, habits: Habits)
                 Event::Choose => {
                     let count = random.basket().min(crowd.free);
                     if count == 0 {
-                        course.found_no_seats += 1;
+                        result.found_no_seats += 1;
                         continue;
                     }
                     crowd.free -= count;
@@ -128,17 +137,17 @@ fn sale(drawn: u64, (late, late_at): (u64, u64), stay_away: f64, habits: Habits)
                 Event::Abandon => (crowd.free, crowd.holding) = (crowd.free + count, crowd.holding - 1),
             }
         }
-        for (at, percent) in course.sold_at.iter_mut().zip([90, 99, 100]) {
+        for (at, percent) in result.sold_at.iter_mut().zip([90, 99, 100]) {
             if *at == 0 && sold >= SEATS / 100 * percent {
                 *at = now;
             }
         }
         for _ in 0..arrivals.remove(&now).unwrap_or(0) {
-            course.entered += 1;
+            result.entered += 1;
             admission.enter();
-            plans.push(Reverse((now + random.wait(habits.look), Event::Choose, 0, admission.second)));
+            plans.push(Reverse((now + random.wait(habits.choose), Event::Choose, 0, admission.second)));
         }
-        course.inside = course.inside.max(admission.choosing(&terms) as u32 + crowd.holding);
+        result.inside = result.inside.max(admission.choosing(&terms) as u32 + crowd.holding);
         if now == late_at {
             crowd.late = late;
         }
@@ -152,7 +161,7 @@ fn sale(drawn: u64, (late, late_at): (u64, u64), stay_away: f64, habits: Habits)
             }
         }
     }
-    course
+    result
 }
 
 /// 94,000 seats, of which 22 % are abandoned at first. The figures are those of `docs/queue.md`.
@@ -167,12 +176,12 @@ fn a_sale_takes_as_long_as_its_buyers() {
         ("a load test", sale(9_900_000, (0, 1), 0.0, FAST), [69, 78, 130]),
         ("a load test, 30 % stay away", sale(9_900_000, (0, 1), 0.3, FAST), [124, 136, 200]),
     ];
-    for (name, course, [most, almost_all, all]) in cases {
+    for (name, result, [most, almost_all, all]) in cases {
         let near = |at: u64, expected: u64| at.abs_diff(expected) <= expected / 10;
-        let [first, second, last] = course.sold_at;
-        assert!(near(first, most) && near(second, almost_all) && last <= all, "{name}: {course:?}");
-        assert!(course.entered <= 68_000 && course.found_no_seats <= 1_000, "{name}: {course:?}");
-        assert!(course.inside <= 21_500, "{name}: {course:?}");
+        let [first, second, last] = result.sold_at;
+        assert!(near(first, most) && near(second, almost_all) && last <= all, "{name}: {result:?}");
+        assert!(result.entered <= 68_000 && result.found_no_seats <= 1_000, "{name}: {result:?}");
+        assert!(result.inside <= 21_500, "{name}: {result:?}");
     }
 }
 
