@@ -29,7 +29,7 @@ enum Loss {
 
 impl Nemesis {
     /// Loses the data of a node. There are no other faults meanwhile, so that enough nodes know what it acknowledged.
-    pub(super) async fn lose_data(&mut self) {
+    pub async fn lose_data(&mut self) {
         self.end_current_faults().await;
         let Some(node) = self.rng.pick(&self.world.up()) else { return };
         let loss = self.rng.pick(&[Loss::Disk, Loss::OldCopy, Loss::RolledBack]).unwrap_or(Loss::Disk);
@@ -90,7 +90,7 @@ impl Nemesis {
         self.world.durable(node) != before
     }
 
-    pub(super) async fn wait(&mut self, most_ms: u64) {
+    pub async fn wait(&mut self, most_ms: u64) {
         let for_ms = self.rng.range(most_ms / 2, most_ms);
         self.wait_until(Instant::now() + Duration::from_millis(for_ms)).await;
     }

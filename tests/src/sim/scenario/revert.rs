@@ -27,7 +27,7 @@ const SECOND_SALE_MAX: Duration = Duration::from_secs(3);
 
 impl Nemesis {
     /// Reverts a node, which stays down afterwards. There are no other faults meanwhile.
-    pub(super) async fn revert(&mut self) {
+    pub async fn revert(&mut self) {
         // A disk fault that has just ended can still stop its node.
         self.end_current_faults().await;
         self.wait(1000).await;
