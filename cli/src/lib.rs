@@ -1,4 +1,4 @@
-//! The command line interface, one file per command. stdout is for data, stderr for everything else.
+//! The command line interface, with one file per command, sorted by area. stdout is for data, stderr for everything else.
 
 mod accounts;
 mod archive;

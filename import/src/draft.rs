@@ -1,5 +1,5 @@
-//! A plan while it is being read. It is like `boxoffice_ledger::model::plan::Plan`, but labels may be missing or duplicate, and every part knows
-//! its position in the upload.
+//! A plan while it is being read. It is like `boxoffice_ledger::model::plan::Plan`, but labels may be missing or duplicate, and every part
+//! knows its position in the upload.
 
 use std::collections::btree_map::{BTreeMap, Entry};
 

@@ -1,5 +1,5 @@
-//! The server: the only crate that depends on all others. `start.rs` wires a node together, `service/` implements the API, `workers/` run
-//! in the background, and `replica.rs` connects the ledgers to Raft.
+//! The server. `start.rs` wires a node together, and `replica.rs` connects the ledgers to Raft. `service/AREA/` has the requests and
+//! workers of an area. `AREA/` has its files and its clients of outside systems, and never names the service.
 
 mod accounts;
 mod api_config;

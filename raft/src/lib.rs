@@ -14,36 +14,32 @@
 //!  log: one for all groups, one fdatasync     snapshot files
 //! ```
 //!
-//! Reading order: `state_machine` (what a group replicates), `group` (what its users can do), `batcher` and `queue` (how a command gets
-//! into the log), `adapter` and `log_store` (openraft's storage), `supervise` (opens and monitors a group), `membership` (the members of a
-//! group), `address_book` (the nodes), `bootstrap` (how they become a cluster), `housekeeping`, `node`. Only this crate knows openraft,
-//! the protobuf of the peer service, and the files of the log.
+//! Reading order: `state_machine` (what a group replicates), `group` (how a command gets into the log, and is applied), `log`, `peers` (the
+//! other nodes, and how they become a cluster), `node`. Only this crate knows openraft, the peer protocol and the files of the log.
 
 #![cfg_attr(test, allow(clippy::unwrap_used))]
 
+pub mod disk;
+pub mod entries;
+pub mod env;
+pub mod error;
+pub mod group;
 pub mod histogram;
+pub mod log;
+pub mod node;
+pub mod options;
+pub mod peers;
 pub mod state_machine;
 pub mod storage;
 pub mod testing;
-
-pub mod entries;
-pub mod error;
-pub mod group;
-pub mod node;
-pub mod options;
+pub mod time;
 
 mod blocking;
 mod codec;
-pub mod peers;
 mod runtime;
 mod snapshot;
-pub mod time;
 mod transport;
 mod types;
-
-pub mod disk;
-pub mod env;
-pub mod log;
 
 pub use tokio::time::Instant;
 

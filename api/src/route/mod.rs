@@ -1,5 +1,5 @@
-//! The resources of the API, one in each file: its routes with their descriptions, then its handlers, then its JSON types. `promo.rs` is
-//! a typical one.
+//! The resources of the API, one in each file: its routes with their descriptions, then its handlers, then its JSON types.
+//! `booking/promos.rs` is a typical one.
 
 mod accounts;
 pub mod archive;

@@ -1,5 +1,5 @@
 //! Prices that change: policies, the calculation of a price step, and the record of each change, from which anybody can verify it. Integers
-//! only. The effects on a sale are in `seats/prices.rs` and `seats/reprice.rs`.
+//! only. The effects on a sale are in `seats/booking/prices.rs` and `reprice.rs`.
 //!
 //! ```text
 //!  fixed    the price does not change

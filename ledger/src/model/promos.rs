@@ -1,5 +1,5 @@
 //! Promo codes and allocations: the terms of a code, reasons to refuse it, and how a discount is divided among tickets. The effects on
-//! holds and orders are in `seats/promo_codes.rs` and `seats/allocation.rs`.
+//! holds and orders are in `seats/booking/promo_codes.rs` and `allocation.rs`.
 //!
 //! A code belongs to one event. It gives a discount, or opens an allocation (seats and places that can only be held with its code), or
 //! both. A hold with a code reserves one use and its discount. The sale makes them permanent; if the hold ends in another way, they are

@@ -1,6 +1,6 @@
 //! The queue of an event: a waiting room for more people than there are seats (`docs/queue.md`). Anyone who joins before a published time
 //! takes part in a draw; later joiners follow in order of arrival. The functions of the draw are pure, so that everyone can
-//! recompute it. The records and rules are in `seats/queue.rs` and `seats/queue_commands.rs`.
+//! recompute it. The records and rules are in `seats/queue.rs` and `seats/queue`.
 //!
 //! ```text
 //!  position  0 ................ 2^63 - 1 | 2^63, 2^63 + 1, ...

@@ -1,4 +1,5 @@
-//! Ticket types: reduced prices for the same seat, such as for children. Buyers choose them after the hold; see `seats/typed_prices.rs`.
+//! Ticket types: reduced prices for the same seat, such as for children. Buyers choose them after the hold; see
+//! `seats/booking/typed_prices.rs`.
 
 use alloc::format;
 use alloc::string::String;

@@ -1,5 +1,5 @@
-//! Tickets: the data of scans and transfers, the terms of entry, and the record in the owner's group. The effects are in `seats/scan.rs`
-//! and `seats/transfer.rs`.
+//! Tickets: the data of scans and transfers, the terms of entry, and the record in the owner's group. The effects are in
+//! `seats/tickets/scan.rs` and `transfer.rs`.
 
 use alloc::string::String;
 use alloc::vec::Vec;

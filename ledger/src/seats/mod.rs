@@ -10,9 +10,7 @@
 //!  per group   plans, remembered requests, outbox, audit trail, stubs                                  records
 //!              schedule: deadlines, ended holds, open attempts                                         derived
 //! ```
-//! Seats: `seating_index` (a plan's index), `free_seats` (bits), `best_available` and `rules` (which seats go together).
-//! Commands: `hold` with `sale_round`, `typed_prices`, `lifecycle`, `pay`, `refund`, `provider_reports`, `undo`, `corrections`, `scan`,
-//! `transfer`, `promo_codes`, `allocation`, `reprice`, `queue_commands`, `waitlist`, `erasure`, `audited`, `archive` with `stubs`.
+//! The rules are in the folders of the areas: `booking`, `payments`, `tickets`, `queue` and `archive`.
 //! `transaction` changes seats, areas, holds, orders and users together with everything derived from them. The modules of the commands
 //! change the other records.
 

@@ -5,7 +5,7 @@
 //! request -> here? -> else fetch from another node, check the hash, store -> scale down once, store
 //! ```
 //! A file is checked when it arrives and each time it is read from disk; a damaged one is fetched again. A node that was down fetches
-//! requested images at once, and the other images of events in the background (`workers/media.rs`).
+//! requested images at once, and the other images of events in the background (`service/media/fetch_worker.rs`).
 
 mod bucket;
 mod cache;

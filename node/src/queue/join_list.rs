@@ -5,7 +5,7 @@
 //!            '--> file: 16 bytes for each id, at 16 * its number        once a second, and before a snapshot of the group is written
 //! start, snapshot of a peer --> compare the file with the ledger's hashes --> fetch wrong tiles from other nodes --> index
 //! ```
-//! What a crash loses is in the log that follows the last snapshot, and apply adds it again. `workers/join_lists.rs` does the rest.
+//! What a crash loses is in the log that follows the last snapshot, and apply adds it again. `join_lists_worker.rs` does the rest.
 
 mod index;
 mod proofs;

@@ -1,5 +1,5 @@
 //! Detects a node that was reverted while it ran, such as a virtual machine that resumes from a snapshot with its memory. It does not start
-//! again, so the check of starts in `peer_records` never sees it. Two checks do, and each is a proof: no order, delay or repetition of
+//! again, so the check of starts in `peers::records` never sees it. Two checks do, and each is a proof: no order, delay or repetition of
 //! messages makes a healthy node fail them.
 //!
 //! **It has less than it reported.** Every call and every response says what the sender remembers of the receiver's synced state. The

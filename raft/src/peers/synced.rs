@@ -1,4 +1,4 @@
-//! How far the log of a group is synced on a node. Every message to a peer contains this; `peer_records` describes its use.
+//! How far the log of a group is synced on a node. Every message to a peer contains this; `peers::records` describes its use.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -8,7 +8,7 @@ use parking_lot::Mutex;
 use crate::log::{EntryId, GroupState, Vote};
 use crate::proto;
 
-/// A vote, and the last entry under that vote. Later states of a disk compare as greater, see `peer_records`.
+/// A vote, and the last entry under that vote. Later states of a disk compare as greater, see `peers::records`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Synced {
     /// The saved vote.

@@ -1,7 +1,7 @@
 //! The identity of a data directory: its cluster and node, a random id of its own, and the number of its starts.
 //!
 //! If the cluster refuses the directory, the refusal is stored here too, so that it holds after a restart, whichever peers are reachable
-//! then. The checks by the peers are described in `peer_records`.
+//! then. The checks by the peers are described in `peers::records`.
 
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};

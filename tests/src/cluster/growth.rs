@@ -39,7 +39,8 @@ impl Cluster {
         Ok(node)
     }
 
-    /// Selects the build that a node runs after its next start: the newer one of [`boxoffice_ledger::testing::next_level`], or the current one.
+    /// Selects the build that a node runs after its next start: the newer one of [`boxoffice_ledger::testing::next_level`], or the current
+    /// one.
     pub fn install(&self, node: u64, is_newer: bool) {
         self.node(node).is_newer.store(is_newer, Ordering::Relaxed);
     }

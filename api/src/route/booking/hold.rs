@@ -1,4 +1,4 @@
-//! Holds: create, show, extend and release them, and choose their ticket types. `payment` pays them.
+//! Holds: create, show, extend and release them, and choose their ticket types. `payments/pay.rs` pays them.
 
 use std::collections::HashSet;
 use std::net::IpAddr;

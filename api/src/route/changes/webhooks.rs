@@ -1,4 +1,4 @@
-//! Customers' webhooks, which deliver changes to their programs. `payment` has the one that the payment provider calls.
+//! Customers' webhooks, which deliver changes to their programs. `payments/pay.rs` has the one that the payment provider calls.
 
 use axum::extract::State;
 use boxoffice_ledger::ids::{EventId, WebhookId};

@@ -1,4 +1,4 @@
-//! Queues, for people who wait: the state of a queue, joining it and entering from it. `queue_pass` issues their passes.
+//! Queues, for people who wait: the state of a queue, joining it and entering from it. `pass` issues their passes.
 
 pub mod control;
 pub mod crowd;

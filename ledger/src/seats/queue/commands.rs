@@ -1,5 +1,5 @@
 //! Commands of an event's queue, and its effects on holds and payments. Those of the waiting list are in `waitlist`, and those
-//! of the close in `queue_close`.
+//! of the close in `close`.
 
 use alloc::sync::Arc;
 

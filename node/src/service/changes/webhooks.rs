@@ -1,4 +1,4 @@
-//! Customers' webhooks. The catalog stores them, their secrets are derived from the cluster's, and `workers/webhooks` delivers the changes.
+//! Customers' webhooks. The catalog stores them, their secrets are derived from the cluster's, and `webhooks_worker` delivers the changes.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! The members of the cluster, as the catalog's registry stores them. `workers/members` then changes the groups accordingly.
+//! The members of the cluster, as the catalog's registry stores them. `members_worker` then changes the groups accordingly.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};

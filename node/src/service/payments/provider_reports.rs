@@ -1,5 +1,5 @@
 //! Brings the ledger up to date with an event at the payment provider. Events come by webhook, which is quick, and from the provider's
-//! list, which is complete (`workers/payment_events.rs`). They may be late, repeated or out of order.
+//! list, which is complete (`provider_reports_worker.rs`). They may be late, repeated or out of order.
 //!
 //! Most events tell the ledger nothing new, and cause no request. A payment whose attempt the ledger does not have is never touched: it may
 //! belong to another cluster with the same name.

@@ -29,7 +29,7 @@ pub struct Join {
     pub reply: oneshot::Sender<BackendResult<QueuePlace>>,
 }
 
-/// The joins of one event group. `workers/joins.rs` sends them and replies.
+/// The joins of one event group. `joins_worker.rs` sends them and replies.
 #[derive(Default)]
 pub struct Joins {
     state: Mutex<State>,

@@ -65,7 +65,7 @@ fn due(ledger: &SeatLedger, now: Now, incarnation: u64) -> Vec<(EventId, Due)> {
             return Some((sale.id(), Due::Restored));
         }
         let step = sale.queue_step(now)?;
-        // The draw takes place with the beacon's value: see `beacons.rs`, or staff enter it.
+        // The draw takes place with the beacon's value: see `draw_worker.rs`, or staff enter it.
         let waits = step == QueueStep::Draw && queue.terms().beacon.is_some();
         (!waits).then_some((sale.id(), Due::Step(step)))
     };

@@ -1,4 +1,5 @@
-//! The bugs of [`boxoffice_raft::testing::planted`] that concern ledgers and money, in wrappers around the state machines and the payment provider.
+//! The bugs of [`boxoffice_raft::testing::planted`] that concern ledgers and money, in wrappers around the state machines and the payment
+//! provider.
 //!
 //! No wrapper can cause the following ones. Each has a switch at the rule that it breaks.
 //!

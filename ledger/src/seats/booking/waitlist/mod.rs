@@ -3,7 +3,7 @@
 //! back on sale. If the event has a queue, this begins when everything was sold: until then, seats that come back are for those who enter.
 //!
 //! ```text
-//!  a refund, a hold that ended, unblocked seats, a lower price --> an offer, which is a hold (`waitlist_offers.rs`)
+//!  a refund, a hold that ended, unblocked seats, a lower price --> an offer, which is a hold (`offers.rs`)
 //!  the offer is bought, released or expires                    --> the buyer leaves the list
 //!  staff revoke the offer                                      --> the buyer waits again, at the same place
 //! ```
