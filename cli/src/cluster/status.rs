@@ -183,10 +183,10 @@ mod tests {
         let line = |(node, response): (u64, &Option<Value>)| line(&member(node, "1/1"), response.as_ref(), &lags);
         let lines: Vec<Value> = (1..=3).zip(&responses).map(line).collect();
         let expected = "\
-node  state   answers  leads  votes  follows  lag  disk  version   level  http
-   1  active  yes          1      2        0    0  ok      0.2.0  1 of 2  http://box1:7480
-   2  active  no           -      -        -    -  -           -       -  http://box2:7480
-   3  active  yes          0      1        1   30  full    0.1.0       1  http://box3:7480
+node  state   reachable  leads  votes  follows  lag  disk  version   level  http
+   1  active  yes            1      2        0    0  ok      0.2.0  1 of 2  http://box1:7480
+   2  active  no             -      -        -    -  -           -       -  http://box2:7480
+   3  active  yes            0      1        1   30  full    0.1.0       1  http://box3:7480
 ";
         assert_eq!(table(&lines), expected);
     }

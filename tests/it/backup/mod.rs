@@ -242,7 +242,7 @@ async fn a_lost_cluster_is_restored_from_its_backup() {
     let again = refusal_of(&restore);
     assert!(again.1.contains("is not empty"), "{again:?}");
     let recovery = reopened(&second).await;
-    assert_eq!(recovery["returned"], 1, "one payment was made after the cut: {recovery}");
+    assert_eq!(recovery["payments_refunded"], 1, "one payment was made after the cut: {recovery}");
     assert_same_content(&second, &restored, &drill.event).await;
     let buyer = drill.at(&second);
     assert_eq!(shop::seat_states(&buyer, &drill.spared, 2).await, [2, 0]);

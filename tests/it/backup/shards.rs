@@ -73,7 +73,7 @@ async fn a_cluster_with_two_shards_is_restored_with_three() {
             assert_eq!(paths.each_ref().map(|path| path.exists()), [node == holder; 2], "{paths:?}");
         }
     }
-    assert_eq!(reopened(&second).await["returned"], 2, "each shard had a payment after the cut");
+    assert_eq!(reopened(&second).await["payments_refunded"], 2, "each shard had a payment after the cut");
     let is_back = |line: &&Value| line["refunded"] == line["amount"] || line["status"] == "canceled";
     assert_eq!(first.provider().ledger().await.iter().filter(is_back).count(), 2, "the other payments are known");
     let buyer = buyer_at(&second, 3);

@@ -89,7 +89,7 @@ async fn a_draft_is_listed_takes_every_field_and_can_be_deleted() {
     let changed = change(&staff, &draft, fields).await.expect(200);
     assert_eq!((&changed["prices"][0]["amount"], &changed["on_sale_at"]), (&json!(2500), &Value::Null));
     let course = json!([{"at": in_hours(1), "sold": 0}, {"at": in_hours(2), "sold": 6}]);
-    let _ = staff.post(&format!("/event/{draft}/price/preview"), &json!({"level": 0, "course": course})).await.expect(200);
+    let _ = staff.post(&format!("/event/{draft}/price/preview"), &json!({"level": 0, "sales": course})).await.expect(200);
     let listed = staff.get("/user/event?when=upcoming").await.expect(200);
     assert_eq!([&listed["data"][0]["status"], &listed["data"][0]["venue"]["name"]], ["draft", "Test Hall"]);
 
