@@ -7,8 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::Arc;
 
-use boxoffice_tests::budget::{Load, permit};
-use boxoffice_tests::budget::{Permit, permit};
+use boxoffice_tests::budget::{Load, Permit, permit};
 use boxoffice_tests::{binary, requirements};
 use serde_json::Value;
 use tempfile::TempDir;
