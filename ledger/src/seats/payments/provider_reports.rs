@@ -17,8 +17,8 @@ use crate::states::{OrderState, RefundState};
 use crate::time::Timestamp;
 
 impl Transaction<'_> {
-    /// Records the provider's refunds of an order. If all money has gone back, and some of it was refunded at the provider, all tickets
-    /// are void. Refunds that boxoffice requests say themselves which tickets they void.
+    /// Records the provider's refunds of an order. If all money has gone back, and neither the buyer nor staff asked for some of it in
+    /// this history, all tickets are void. The refunds that they ask for say themselves which tickets they void.
     pub(crate) fn record_refunds(&mut self, id: OrderId, reports: &[RefundReport], organiser: UserId) -> Decision {
         let mut order = self.captured_order(id)?;
         let mut void = Vec::new();
@@ -32,8 +32,9 @@ impl Transaction<'_> {
         let mut rest = order.valid_ordinals();
         rest.retain(|ordinal| !void.contains(ordinal));
         let is_all_back = refunded.saturating_add(order.paid_elsewhere()) >= order.total;
-        let at_provider = order.refunds.iter_mut().rfind(|refund| refund.by == Actor::Provider && refund.is_at_provider());
-        if let Some(refund) = at_provider.filter(|_| is_all_back) {
+        let unasked =
+            order.refunds.iter_mut().rfind(|refund| matches!(refund.by, Actor::Provider | Actor::System) && refund.is_at_provider());
+        if let Some(refund) = unasked.filter(|_| is_all_back) {
             refund.tickets.extend(&rest);
             refund.tickets.sort_unstable();
             void.extend(rest);
