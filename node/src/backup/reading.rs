@@ -11,6 +11,7 @@ use prost::Message;
 
 use super::chain::ClusterInfo;
 use super::format::{BaseNote, Entries, Head, Manifest, Round, VERSION, name};
+use super::restore::format_time;
 use super::seal::ObjectReader;
 use super::target::Target;
 
@@ -20,6 +21,8 @@ pub struct Stored {
     pub cluster_id: ClusterId,
     pub manifest: Manifest,
     pub head: Head,
+    /// Why the head cannot be read. `head` then sets no end, and only the rounds tell how far the backup reaches.
+    head_damage: Option<String>,
 }
 
 /// A backup in a list, which may be damaged or unreadable.
@@ -33,7 +36,7 @@ impl Stored {
     /// Opens a backup.
     ///
     /// # Errors
-    /// When it does not exist, is damaged or has another version.
+    /// When it does not exist, its manifest is damaged, or it has another version.
     pub async fn open(target: &Target, backup: BackupId) -> anyhow::Result<Self> {
         let manifest: Manifest = read_one(target, &name::manifest(backup)).await?;
         let version = manifest.version;
@@ -44,7 +47,11 @@ impl Stored {
         ensure!(manifest.backup == backup.to_string(), "the manifest of {backup} belongs to {}", manifest.backup);
         let cluster_id = target.cluster_id();
         ensure!(manifest.cluster_id == cluster_id.to_wire(), "{backup} is in the folder of cluster {cluster_id}, but belongs to another");
-        let stored = Self { backup, cluster_id, manifest, head: read_one(target, &name::head(backup)).await? };
+        let (head, head_damage) = match read_one(target, &name::head(backup)).await {
+            Ok(head) => (head, None),
+            Err(error) => (Head { round: u64::MAX, until_us: u64::MAX, ..Head::default() }, Some(format!("{error:#}"))),
+        };
+        let stored = Self { backup, cluster_id, manifest, head, head_damage };
         let listed: Vec<GroupId> = stored.manifest.bases.iter().map(|base| GroupId(base.group)).collect();
         if let Some(missing) = stored.counts().all().find(|group| !listed.contains(group)) {
             bail!("{backup} lacks group {missing}, so it cannot be restored");
@@ -62,8 +69,11 @@ impl Stored {
             if !target.has(&name::manifest(backup)).await? {
                 continue;
             }
-            let stored =
-                Self::open(target, backup).await.with_context(|| format!("cannot read {backup}; to use another one, give its id"))?;
+            let stored = match Self::open(target, backup).await {
+                // An older backup reaches up to the time when this one was made.
+                Err(_) if until_us.is_some_and(|until_us| until_us / 1000 < backup.made_at_ms()) => continue,
+                opened => opened.with_context(|| format!("cannot read {backup}; to use another one, give its id"))?,
+            };
             if until_us.is_none_or(|until_us| stored.begins_us() <= until_us) {
                 return Ok(stored);
             }
@@ -100,13 +110,27 @@ impl Stored {
         Ok(Some(bytes))
     }
 
-    /// Reads all rounds, and checks that each follows the one before. Reports its progress to `report`.
+    /// Reads the rounds. Damage after `until_us` does not matter. Reports its progress to `report`.
     ///
     /// # Errors
-    /// When one is missing or damaged.
-    pub async fn rounds(&self, target: &Target, report: &mut dyn FnMut(String)) -> anyhow::Result<Vec<StoredRound>> {
+    /// When a round that is needed is missing or damaged. The error names the last time that can be restored.
+    pub async fn rounds(&self, target: &Target, until_us: u64, report: &mut dyn FnMut(String)) -> anyhow::Result<Vec<StoredRound>> {
+        let mut rounds = Vec::new();
+        let Err(error) = self.read_rounds(target, &mut rounds, report).await else { return Ok(rounds) };
+        let damage = self.head_damage.clone().unwrap_or_else(|| format!("{error:#}"));
+        let Some(good_us) = rounds.last().map(|round| round.until_us).filter(|good_us| *good_us >= self.begins_us()) else {
+            bail!("{damage}; choose an older backup with --backup");
+        };
+        let good = format_time(good_us);
+        ensure!(until_us <= good_us && until_us < self.head.until_us, "{damage}; the last good time can be restored with --until {good}");
+        report(format!("{damage}; this restore does not need it"));
+        Ok(rounds)
+    }
+
+    /// Reads all rounds, and checks that each follows the one before. After an error, `rounds` has those that are good.
+    async fn read_rounds(&self, target: &Target, rounds: &mut Vec<StoredRound>, report: &mut dyn FnMut(String)) -> anyhow::Result<()> {
         let Self { backup, manifest, head, .. } = self;
-        let (mut rounds, mut previous) = (Vec::new(), Vec::new());
+        let mut previous = Vec::new();
         for number in 0..=head.round {
             let place = name::round(*backup, number);
             let bytes = target.get(&place).await?.with_context(|| format!("{place} is missing"))?;
@@ -114,23 +138,28 @@ impl Stored {
             let named = (number > 0 || hash == manifest.first_round) && (number < head.round || hash == head.hash);
             ensure!(named, "{place} is damaged: its hash does not match");
             let (round, frames) = read_round(target, *backup, number, &bytes)?;
-            ensure!(round.previous == previous, "{place} does not follow the previous round, which was changed");
+            if round.previous != previous {
+                rounds.pop();
+                bail!("{place} does not follow the previous round, which was changed");
+            }
             let groups: BTreeSet<GroupId> =
                 round.parts.iter().map(|part| part.group).chain(frames.iter().map(|entries| entries.group)).map(GroupId).collect();
             ensure!(groups.iter().all(|group| self.counts().kind(*group).is_some()), "{place} has a group that the cluster did not have");
-            rounds.push(StoredRound { number, groups, bytes });
+            rounds.push(StoredRound { number, until_us: round.until_us, groups, bytes });
             previous = hash;
             if number.is_multiple_of(100) || number == head.round {
                 report(format!("round {number} of {}", head.round));
             }
         }
-        Ok(rounds)
+        Ok(())
     }
 }
 
 /// A round that was checked, still compressed. [`read_round`] decodes it.
 pub struct StoredRound {
     pub number: u64,
+    /// With this round, the log is complete up to this time.
+    until_us: u64,
     /// The groups that have entries in it.
     pub groups: BTreeSet<GroupId>,
     pub bytes: Bytes,
@@ -141,7 +170,8 @@ pub async fn list(target: &Target) -> anyhow::Result<Vec<Listed>> {
     let mut found = Vec::new();
     for backup in target.backups().await? {
         if target.has(&name::manifest(backup)).await? {
-            found.push(Listed { backup, stored: Stored::open(target, backup).await });
+            let whole = |stored: Stored| stored.head_damage.clone().map_or(Ok(stored), |damage| Err(anyhow::Error::msg(damage)));
+            found.push(Listed { backup, stored: Stored::open(target, backup).await.and_then(whole) });
         }
     }
     Ok(found)

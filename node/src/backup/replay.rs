@@ -213,9 +213,9 @@ impl<'a> Replayed<'a> {
     /// Replays exactly the entries that were stamped up to `until_us`, and checks the invariants. Reports its progress to `report`.
     ///
     /// # Errors
-    /// When any part of the backup is damaged, missing or unknown, or an invariant is broken. There are no partial restores.
+    /// When a part of the backup up to that time is damaged, missing or unknown, or an invariant is broken.
     pub async fn build(target: &'a Target, stored: &'a Stored, until_us: u64, report: &mut dyn FnMut(String)) -> anyhow::Result<Self> {
-        let source = Source { target, stored, rounds: stored.rounds(target, report).await?, until_us };
+        let source = Source { target, stored, rounds: stored.rounds(target, until_us, report).await?, until_us };
         let catalog = source.check::<CatalogLedger>(CATALOG, report).await?;
         let (mut groups, mut archive_files, mut queues) = (BTreeMap::from([(CATALOG, catalog.summary())]), Vec::new(), Vec::new());
         for group in stored.counts().event_groups() {

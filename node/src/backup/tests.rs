@@ -298,3 +298,27 @@ async fn damaged_missing_and_moved_objects_are_refused() {
     }
     shop.node.shutdown().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn damage_costs_only_what_comes_after_it() {
+    let dir = tempfile::tempdir().unwrap();
+    let (mut shop, target) = (Shop::open(dir.path()).await, Target::in_memory(Some(Key::new([3; 32]))));
+    let mut made = chain::make(&target, &about(), id(1), &shop.cut().await, &reading()).await.unwrap();
+    let mut ends = Vec::new();
+    for _ in 0..2 {
+        let digest = shop.add(5).await.last().unwrap().1;
+        made.add(&target, &shop.cut().await).await.unwrap();
+        ends.push((made.until_us(), digest));
+    }
+    for (name, (good_us, digest)) in [(name::round(id(1), 2), ends[0]), (name::head(id(1)), ends[1])] {
+        let good = target.get(&name).await.unwrap().unwrap();
+        let mut bad = good.to_vec();
+        bad[good.len() / 2] ^= 1;
+        target.put(&name, bad.into()).await.unwrap();
+        let refusal = replayed(&target, id(1), good_us + 1).await.unwrap_err().to_string();
+        assert!(refusal.ends_with(&format!("--until {}", super::restore::format_time(good_us))), "{refusal}");
+        assert_eq!(replayed(&target, id(1), good_us).await.unwrap().digest, digest, "{name}");
+        target.put(&name, good).await.unwrap();
+    }
+    shop.node.shutdown().await;
+}
