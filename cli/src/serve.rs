@@ -33,14 +33,15 @@ pub fn secret_files(path: &std::path::Path, config: &Config) -> Vec<PathBuf> {
     if found.is_empty() { vec![config.secret_file.clone()] } else { found }
 }
 
-/// Reads a configuration file on any machine. Its `secret_file` becomes the first of [`secret_files`]. A file for all nodes is read as that
-/// of the first.
+/// Reads a configuration file on any machine. Files that are not at their path are looked for beside it. A file for all nodes is read as
+/// that of the first.
 ///
 /// # Errors
 /// When it cannot be read or is not valid. The error lists all mistakes.
 pub fn read_config_anywhere(path: &std::path::Path) -> anyhow::Result<Config> {
-    let config = settings::sources(path)?.configs()?.swap_remove(0);
-    Ok(Config { secret_file: secret_files(path, &config).swap_remove(0), ..config })
+    let mut config = settings::sources(path)?.configs()?.swap_remove(0);
+    config.find_files_beside(path);
+    Ok(config)
 }
 
 /// Runs a node.

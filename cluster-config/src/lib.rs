@@ -13,6 +13,7 @@ pub mod limits;
 pub mod mail;
 pub mod media;
 pub mod network;
+mod paths;
 pub mod payment;
 pub mod request_tag;
 pub mod site;

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 use std::fmt;
+use std::path::Path;
 
 use config::{Environment, File, FileFormat};
 use toml::{Table, Value};
@@ -63,7 +64,7 @@ fn setting_of(variable: &str) -> String {
 /// A configuration file, and the environment variables that override it.
 #[derive(Clone, Debug)]
 pub struct Sources {
-    /// The file's name, for messages.
+    /// The file's path, for messages and for the relative paths in it.
     file: String,
     text: String,
     variables: BTreeMap<String, String>,
@@ -101,6 +102,7 @@ impl Sources {
         for path in certificates.flat_map(|files| [&mut files.certificate, &mut files.key]).chain([&mut config.data_dir]) {
             *path = path.to_string_lossy().replace("{node}", &node).into();
         }
+        config.resolve_paths(Path::new(&self.file).parent().unwrap_or(Path::new("")));
         Ok(config)
     }
 

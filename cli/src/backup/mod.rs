@@ -12,6 +12,7 @@ use std::process::ExitCode;
 use anyhow::{Context, bail, ensure};
 use boxoffice_cluster_config::ids::ClusterId;
 use boxoffice_ledger::ids::BackupId;
+use boxoffice_node::process::settings;
 use clap::{Args, Subcommand};
 
 use super::terminal::output::Output;
@@ -71,7 +72,9 @@ impl LocationArgs {
         match (&self.from, &self.config) {
             (Some(dir), _) => Location::at(dir, self.key_file.as_deref()),
             (None, Some(path)) => {
-                let config = boxoffice_node::process::settings::read(path)?;
+                // With a file for all nodes, BOXOFFICE_NODE selects the data directory, which has the backups by default.
+                let mut config = settings::read(path).or_else(|_| crate::serve::read_config_anywhere(path))?;
+                config.find_files_beside(path);
                 Location::of_config(&config.backup, &config.data_dir)
             }
             (None, None) => bail!("no backup location: use --from or --config"),

@@ -125,6 +125,7 @@ fn adapt(args: &RestoreArgs, path: &Path, mut config: Config, stored: &Stored) -
             );
         }
     }
+    config.find_files_beside(path);
     if let Some(out) = &args.out {
         config.data_dir = out.join(format!("n{}", config.node.0));
         if let Some(dir) = config.media.dir.take() {

@@ -61,7 +61,7 @@ async fn the_production_guide_leads_to_a_sold_ticket() {
     let [init, bootstrap, admin_link, doctor] = commands().try_into().expect("the guide has these commands");
 
     output(&mut shell(folder, &local_init(&init, &nodes, [&balancer.url(), mail.url(), &provider.url(), &s3])));
-    let _nodes = [1, 2, 3].map(|node| {
+    let daemons = [1, 2, 3].map(|node| {
         let mut serve = Command::new(binary::boxoffice());
         serve.arg("serve").env("BOXOFFICE_CONFIG", folder.join(format!("arena/n{node}/node.toml")));
         // Few groups and slow timers, because the nodes share this machine.
@@ -92,4 +92,16 @@ async fn the_production_guide_leads_to_a_sold_ticket() {
     for check in ["first sale", "mail server", "permissions", "certificates"] {
         assert!(is_ok(&report, check), "{check}:\n{report}");
     }
+    drop(daemons);
+    restore_elsewhere(folder);
+}
+
+/// Runs the restore of docs/backup.md on the operator's machine, where no file is at the path that the configurations name.
+fn restore_elsewhere(folder: &std::path::Path) {
+    let laptop = folder.join("laptop");
+    fs::create_dir(&laptop).expect("it is new");
+    fs::rename(folder.join("arena"), laptop.join("arena")).expect("it is moved");
+    let mut restore = shell(&laptop, &shell_blocks("docs/backup.md")[0]);
+    restore.envs([("BOXOFFICE_GROUPS__EVENTS", "1"), ("BOXOFFICE_GROUPS__USERS", "1")]);
+    assert!(output(&mut restore).contains("for nodes [1, 2, 3]") && laptop.join("restored/n3/identity").exists());
 }
