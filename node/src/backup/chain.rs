@@ -10,6 +10,7 @@ use async_trait::async_trait;
 use boxoffice_cluster_config::groups::GroupCounts;
 use boxoffice_cluster_config::ids::{ClusterId, ClusterName, GroupId};
 use boxoffice_ledger::ids::BackupId;
+use boxoffice_raft::group::Group;
 use boxoffice_raft::log::Entry;
 use boxoffice_raft::storage::history::{Base, History};
 use boxoffice_raft::time::stamp::{Stamp, is_ahead};
@@ -71,6 +72,21 @@ impl Source for History {
 
     async fn log(&self, range: Range<u64>, bytes_max: usize) -> io::Result<Vec<Entry>> {
         self.entries(range, bytes_max)
+    }
+}
+
+#[async_trait]
+impl Source for Group {
+    /// Takes a new one. A quiet group takes none by itself, and its old snapshot and its log still have the people who were erased since.
+    async fn snapshot(&self) -> io::Result<Option<Snapshot>> {
+        if let Err(error) = self.snapshot_now().await {
+            tracing::warn!(group = %self.id(), %error, "failed to take a snapshot for the backup, using the previous one");
+        }
+        self.history().snapshot().await
+    }
+
+    async fn log(&self, range: Range<u64>, bytes_max: usize) -> io::Result<Vec<Entry>> {
+        self.history().entries(range, bytes_max)
     }
 }
 

@@ -117,6 +117,19 @@ async fn backups_need_every_shard(cluster: &Cluster, rescue: &str) {
     }
 }
 
+/// Old log entries have the people who were erased since. Most groups are on other nodes than the one that makes the backup.
+#[tokio::test]
+async fn a_full_backup_has_no_old_log_entries() {
+    let place = tempfile::tempdir().expect("a folder");
+    let backup = Backup { enabled: false, dir: Some(place.path().to_owned()), ..Backup::default() };
+    let cluster = Cluster::start(Options { backup, shards: THREE_SHARDS, ..Options::default() }).expect("the cluster starts");
+    boxoffice_tests::people::register(&cluster.anonymous_client(1), "ada").await;
+    cluster.json(&["backup", "create", "-o", "json"]).expect("a backup is made");
+    let verified = json_of(&["verify", "--from", &place.path().display().to_string()]);
+    let has_snapshot = |group: &Value| group["index"].as_u64() > group["entries"].as_u64();
+    assert!(verified["groups"].as_array().is_some_and(|groups| groups.iter().all(has_snapshot)), "{verified}");
+}
+
 #[tokio::test]
 async fn a_backup_without_one_group_is_refused() {
     let place = tempfile::tempdir().expect("a folder");

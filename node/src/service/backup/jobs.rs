@@ -127,7 +127,7 @@ impl Service {
             }
             let end = self.ask(cx, group).digest().await.map_err(|_| anyhow::anyhow!("{group} has no quorum"))?;
             let history: Arc<dyn Source> = match self.groups.get(&group) {
-                Some(own) => Arc::new(own.history()),
+                Some(own) => Arc::new(own.clone()),
                 None => Arc::new(RemoteHistory { service: Arc::clone(self), end: end.revision }),
             };
             groups.insert(group, GroupHistory { history, end: end.revision.index, digest: end.value.map(u128::from_le_bytes) });

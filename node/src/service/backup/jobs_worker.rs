@@ -5,7 +5,6 @@
 //! After each round the catalog records how far the backup is, and every node keeps its log from there on.
 
 use std::collections::{BTreeMap, HashSet};
-use std::convert::Infallible;
 use std::io::ErrorKind;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -22,6 +21,7 @@ use boxoffice_ledger::seats::ListedFile;
 use boxoffice_ledger::time::Timestamp;
 use boxoffice_raft::time::stamp::is_ahead;
 use futures::FutureExt;
+use tokio::sync::Notify;
 
 use crate::backup::archive::StoredFiles;
 use crate::backup::chain::{Chain, Cut, Reading};
@@ -258,11 +258,13 @@ impl LeaderState {
         let config = &service.backup.config;
         let reading = Reading { standing: Arc::clone(&service.backup.status), mib_per_second: config.mib_per_second };
         let about = service.about_backups()?;
-        let begin = async { anyhow::Ok((chain::begin(target, &about, backup, &cut, &reading).await?, StoredFiles::intact(target).await?)) };
-        let (begun, intact) = tokio::select! {
-            begun = begin => begun?,
-            never = extend(service, target, previous, &mut self.archive_files) => match never {},
+        let copied = Notify::new();
+        let begin = async {
+            let begun = (chain::begin(target, &about, backup, &cut, &reading).await?, StoredFiles::intact(target).await?);
+            copied.notify_one();
+            anyhow::Ok(begun)
         };
+        let ((begun, intact), ()) = tokio::try_join!(begin, extend(service, target, previous, &mut self.archive_files, &copied).map(Ok))?;
         self.archive_files.stored = intact;
         let missing = add_lists(service, target, backup).await?;
         let made = begun.complete(target, &cut_with_files(service, target, &mut self.archive_files).await?).await?;
@@ -312,23 +314,23 @@ impl LeaderState {
 }
 
 /// Extends the previous backup for as long as the next one is not complete, so that no more than the configured time can be lost.
-async fn extend(service: &Arc<Service>, target: &Target, previous: Option<Chain>, files: &mut ArchiveFiles) -> Infallible {
-    if let Some(mut chain) = previous {
-        loop {
-            tokio::time::sleep(ship_after(service)).await;
-            if !leads_catalog(service) {
-                // The new leader extends it.
-                break;
-            }
-            let added = async { chain.add(target, &cut_with_files(service, target, files).await?).await }.await;
-            if let Err(error) = added {
-                tracing::warn!(backup = %chain.backup, "failed to extend the previous backup until the next one is complete: {error:#}");
-                break;
-            }
-            publish_progress(service, Some(&chain));
+/// The last round follows when the snapshots are `copied`, so that no time lies between the two backups.
+async fn extend(service: &Arc<Service>, target: &Target, previous: Option<Chain>, files: &mut ArchiveFiles, copied: &Notify) {
+    let Some(mut chain) = previous else { return };
+    let mut is_last = false;
+    while !is_last {
+        is_last = tokio::time::timeout(ship_after(service), copied.notified()).await.is_ok();
+        if !leads_catalog(service) {
+            // The new leader extends it.
+            break;
         }
+        let added = async { chain.add(target, &cut_with_files(service, target, files).await?).await }.await;
+        if let Err(error) = added {
+            tracing::warn!(backup = %chain.backup, "failed to extend the previous backup until the next one is complete: {error:#}");
+            break;
+        }
+        publish_progress(service, Some(&chain));
     }
-    std::future::pending().await
 }
 
 /// Cuts the log, and copies the archive files that are listed up to there. A file that no node can read does not stop the backups of all

@@ -148,7 +148,8 @@ impl Local<'_> {
     }
 
     pub(super) async fn snapshot(self) -> BackendResult<Streamed<Option<SnapshotHead>>> {
-        let snapshot = self.service.group(self.group)?.history().snapshot().await.map_err(|error| Failure::NotReady(error.to_string()))?;
+        self.position().await?;
+        let snapshot = self.service.group(self.group)?.snapshot().await.map_err(|error| Failure::NotReady(error.to_string()))?;
         let Some(Snapshot { index, incarnation, digest, stamp, frames }) = snapshot else { return Ok(Streamed { head: None, more: None }) };
         Ok(Streamed { head: Some((index, incarnation, digest.to_le_bytes(), stamp.encode_to_vec().into())), more: Some(messages(frames)) })
     }
@@ -205,7 +206,10 @@ impl RemoteHistory {
 #[async_trait]
 impl Source for RemoteHistory {
     async fn snapshot(&self) -> io::Result<Option<Snapshot>> {
-        let Streamed { head, more } = self.ask().snapshot().await.map_err(|failure| self.error(&failure))?;
+        let mut ask = self.ask();
+        // The holder may take a minute to write it.
+        ask.cx.deadline += Duration::from_secs(60);
+        let Streamed { head, more } = ask.snapshot().await.map_err(|failure| self.error(&failure))?;
         let Some((index, incarnation, digest, stamp)) = head else { return Ok(None) };
         let (stamp, frames) = (Stamp::decode(&stamp[..]).map_err(io::Error::other)?, Box::new(blocking_messages(more)));
         Ok(Some(Snapshot { index, incarnation, digest: u128::from_le_bytes(digest), stamp, frames }))

@@ -86,7 +86,7 @@ queries! {
     11 fn journal_range() -> Read<(ChangeId, ChangeId)>;
     /// The digest of the state at the revision, if the replica still has it.
     12 fn digest() -> Read<Option<[u8; 16]>>;
-    /// The newest snapshot, followed by its frames.
+    /// A new snapshot, followed by its frames.
     13 fn snapshot() -> Streamed<Option<SnapshotHead>>;
     /// Index, term, node and payload of log entries from `first` on, up to the revision of the context. `None` if they are purged.
     14 fn entries(first: u64, end: u64, bytes_max: usize) -> Read<Option<Vec<(u64, u64, u64, ByteVec)>>>;
