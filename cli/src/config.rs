@@ -56,7 +56,7 @@ fn check(path: &std::path::Path) -> anyhow::Result<ExitCode> {
     let config = settings::for_this_machine(&settings::sources(path)?)?;
     crate::traces::check_environment()?;
     boxoffice_node::process::secret::read(&config.secret_file)?;
-    boxoffice_node::payments::open(&config)?;
+    boxoffice_node::payments::open(&config, Default::default())?;
     boxoffice_node::open_mailer(&config)?;
     for exposed in boxoffice_node::process::permissions::exposed(&config) {
         eprintln!("note: {exposed}, so other users have access: run chmod go= on it");

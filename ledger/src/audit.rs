@@ -116,6 +116,9 @@ pub enum AuditAction {
     /// Staff exported orders or tickets, loaded a door list, or printed or mailed the tickets of an order.
     #[n(43)]
     DataExported,
+    /// An operator activated a restored cluster.
+    #[n(44)]
+    RestoreActivated,
 }
 
 /// An entry of the audit trail.

@@ -19,6 +19,7 @@ pub mod process;
 mod queue;
 mod replica;
 mod service;
+pub mod standby;
 pub mod start;
 pub mod testing;
 mod tickets;

@@ -19,6 +19,7 @@ use bytes::Bytes;
 use parking_lot::{RwLock, RwLockReadGuard};
 
 use crate::feed::Feed;
+use crate::standby::Standby;
 
 /// This node's replicas of the ledgers of its shard.
 pub struct Replicas {
@@ -34,6 +35,15 @@ impl Replicas {
         let events = counts.event_groups().filter(|group| shard.holds(*group)).map(|group| (group, Replica::new(group))).collect();
         let users = counts.user_groups().filter(|group| shard.holds(*group)).map(|group| (group, Replica::new(group))).collect();
         Self { counts, shard, catalog: Replica::new(CATALOG), events, users }
+    }
+
+    /// Follows the catalog. While that is empty, this node cannot know whether its cluster was restored, so it is on standby too.
+    pub fn standby(&self) -> Standby {
+        let catalog = self.catalog.clone();
+        Standby::until(move || {
+            let catalog = catalog.read();
+            catalog.at().0 > 0 && !catalog.backup_status().is_standby()
+        })
     }
 
     /// Creates the state machine of each group, which applies its log to the replica.

@@ -69,7 +69,6 @@ async fn start(config: Config, stop: BoxFuture<'static, ()>) -> anyhow::Result<(
     }
     let door = reserve(&config.http).await.with_context(|| format!("cannot listen for HTTP on {}", config.http))?;
     let certificates = Arc::new(Certificates::open(&config)?);
-    let (provider, pacer) = payments::open(&config)?;
     let keyring = Keyring::new(&secret, &config.tickets)?;
     let mut api = api_config::config(&config, secret, certificates.clients.clone());
     let (hub, shard) = (Hub::new(), own_shard(&config));
@@ -77,6 +76,7 @@ async fn start(config: Config, stop: BoxFuture<'static, ()>) -> anyhow::Result<(
     let feed = Arc::new(Feed::new(Arc::clone(&hub), journal(&config, shard)?, lists, config.groups.of_shard(shard)));
 
     let replicas = Replicas::new(config.groups, shard);
+    let (provider, pacer) = payments::open(&config, replicas.standby())?;
     let machines = replicas.machines(&feed);
     let (machines, provider) = crate::testing::planted::plant(&replicas, machines, provider);
     let raft = start_raft(raft_options(&config, shard, &certificates)?, machines).await?;
@@ -149,7 +149,8 @@ pub(crate) fn assemble(
     feed: Arc<Feed>,
     raft: &Arc<RaftNode>,
 ) -> anyhow::Result<(Arc<Service>, tokio::sync::mpsc::Receiver<LinkRequest>)> {
-    let media = Library::open(&config.media, &config.data_dir, raft.blob_peers(), crate::process::scheduling::cores())?;
+    let standby = replicas.standby();
+    let media = Library::open(&config.media, &config.data_dir, standby.clone(), raft.blob_peers(), crate::process::scheduling::cores())?;
     let archive = Arc::new(Archive::new(outside.archive_files, outside.order_cache, raft.blob_peers()));
     let shared_files = SharedFiles { images: Arc::clone(&media), lists: Arc::clone(feed.lists()), archive: Arc::clone(&archive) };
     raft.announce_settings(shared_settings::fingerprints(config, secret));
@@ -171,9 +172,9 @@ pub(crate) fn assemble(
         queue: service::queue::State::new(&event_groups, Beacon::new(&config.beacon)?),
         catalog: service::catalog::State::new(outside.index),
         accounts: service::accounts::State::new(config, outside.passwords),
-        mail: service::mail::State::new(config, mail::open(config)?, links_asked),
+        mail: service::mail::State::new(config, mail::open(config)?, links_asked, standby.clone()),
         media: service::media::State::new(media),
-        changes: service::changes::State::new(secret, outside.webhook_sender),
+        changes: service::changes::State::new(secret, outside.webhook_sender, standby),
         archive: service::archive::State::new(archive, config.archive.after_days),
         backup: service::backup::State::new(config.backup.clone(), config.data_dir.clone(), secret),
         cluster: service::cluster::State::new(config.cluster.clone(), founders(config), outside.certificates, shared_files),

@@ -1,13 +1,13 @@
 //! Backups and restores.
 
 use async_trait::async_trait;
-use boxoffice_ledger::ids::BackupId;
-use boxoffice_ledger::model::backup::{BackupNote, Recovery};
+use boxoffice_ledger::ids::{BackupId, EventId, OrderId};
+use boxoffice_ledger::model::backup::{BackupNote, Recovery, RecoveryState};
 use schemars::JsonSchema;
 use serde::Serialize;
 
-use super::{BackendResult, Context, Read, WriteContext, Written};
-use crate::wire::{Rfc3339, Text, object};
+use super::{BackendResult, Context, Page, Read, WriteContext, Written};
+use crate::wire::{MoneyOut, Named, Rfc3339, Text, object};
 
 /// A full backup.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
@@ -100,8 +100,8 @@ pub struct RecoveryView {
     pub incarnation: u64,
     /// Changes after this time were not restored.
     pub cut_at: Rfc3339,
-    #[schemars(extend("enum" = ["reconciling", "open"]))]
-    pub state: &'static str,
+    /// On `standby`, the cluster has no effect on the outside world. It is `reconciling` from its activation until sales are `open`.
+    pub state: Named<RecoveryState>,
     /// Number of payments that were checked with the provider.
     pub payments_checked: u64,
     /// Number of payments that were refunded, because the restored state does not contain their orders.
@@ -110,8 +110,8 @@ pub struct RecoveryView {
 
 impl RecoveryView {
     pub fn new(recovery: Recovery) -> Self {
-        let Recovery { backup, incarnation, cut_at, is_open, asked, returned } = recovery;
-        let state = if is_open { "open" } else { "reconciling" };
+        let Recovery { backup, incarnation, cut_at, state, asked, returned, .. } = recovery;
+        let state = Named(state);
         Self { backup: Text(backup), incarnation, cut_at: Rfc3339(cut_at), state, payments_checked: asked, payments_refunded: returned }
     }
 }
@@ -125,4 +125,27 @@ pub trait Backups: Send + Sync + 'static {
     async fn backups(&self, cx: Context) -> BackendResult<Read<BackupStatus>>;
     /// The state of one backup. The cluster remembers only the latest ones.
     async fn backup(&self, cx: Context, backup: BackupId) -> BackendResult<Read<BackupView>>;
+}
+
+/// A payment at the provider whose order is not in the restored state.
+#[derive(Clone, Debug, Serialize, JsonSchema)]
+pub struct LostPayment {
+    pub provider_id: String,
+    pub order: Text<OrderId>,
+    pub event: Text<EventId>,
+    pub ordered_at: Rfc3339,
+    /// The buyer's address. Null if the payment has none: then the buyer gets no e-mail.
+    pub email: Option<String>,
+    pub total: MoneyOut,
+    /// What is not voided or refunded yet. The activation returns it.
+    pub outstanding: MoneyOut,
+}
+
+/// A cluster that started from a restore, for operators.
+#[async_trait]
+pub trait Restores: Send + Sync + 'static {
+    /// The lost payments on one page of the provider's list. A page may be empty although more follow.
+    async fn lost_payments(&self, cx: Context, cursor: Option<&str>) -> BackendResult<Read<Page<LostPayment>>>;
+    /// Ends the standby. Refused unless the cluster started with the restore of this incarnation.
+    async fn activate(&self, write: WriteContext, incarnation: u64) -> BackendResult<Written<()>>;
 }

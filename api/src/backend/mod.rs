@@ -86,6 +86,7 @@ pub trait Backend:
     + WebhookAdmin
     + Membership
     + Backups
+    + Restores
     + ArchiveAdmin
     + Inspection
     + Shards

@@ -67,9 +67,7 @@ pub fn from_failure(failure: Failure, price_list: Option<&PriceList>) -> HttpPro
             Code::PaymentsUnavailable,
             "The payment provider failed, or refused our account. Nothing was charged. Try again later, with a new Idempotency-Key.",
         ),
-        Failure::Restoring => {
-            HttpProblem::new(Code::Restoring, "Nothing happened. Recent payments are being checked first.").after_ms(5_000)
-        }
+        Failure::Restoring => HttpProblem::new(Code::Restoring, "Nothing happened. The restored cluster is not open yet.").after_ms(5_000),
         Failure::Upgrading(version) => {
             HttpProblem::new(Code::Upgrading, format!("Available when all nodes run version {version} or newer.")).after_ms(10_000)
         }

@@ -1,13 +1,18 @@
-//! Backups, for operators.
+//! Backups and restores, for operators.
 
 use axum::extract::State;
 use axum::http::StatusCode;
 use boxoffice_ledger::ids::BackupId;
+use schemars::JsonSchema;
+use serde::Deserialize;
+use serde_json::json;
 
-use crate::backend::{BackupStatus, BackupView, Context, WriteContext};
-use crate::endpoint::extract::{Linearizable, Path};
-use crate::endpoint::response::{JsonResponse, JsonResult};
+use crate::backend::{BackupStatus, BackupView, Context, LostPayment, WriteContext};
+use crate::endpoint::extract::{Json, Linearizable, Paging, Path};
+use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{OPERATE, OPERATOR, Routes};
+use crate::http::error::Code::{PaymentsUnavailable, Restoring, WrongState};
+use crate::http::json::ListOut;
 use crate::state::App;
 
 pub fn routes(routes: &mut Routes) {
@@ -19,7 +24,8 @@ pub fn routes(routes: &mut Routes) {
         )
         .response(202, "The backup. Poll it until its state is `done` or `failed`.")
         .written()
-        .location();
+        .location()
+        .problems(&[Restoring]);
     routes
         .get("/backup", OPERATOR, OPERATE, status)
         .summary("getBackups", "Retrieve the status of backups")
@@ -35,6 +41,40 @@ pub fn routes(routes: &mut Routes) {
         )
         .response(200, "The backup.")
         .read();
+    routes
+        .get("/restore/payment", OPERATOR, OPERATE, lost_payments)
+        .summary("listLostPayments", "List the payments whose orders a restore has lost")
+        .description("A page has those among 100 payments at the provider, whatever `limit` is. It may be empty although more follow.")
+        .response(200, "A page of payments, newest first.")
+        .read()
+        .paged()
+        .problems(&[PaymentsUnavailable]);
+    routes
+        .post("/restore/activate", OPERATOR, OPERATE, activate)
+        .summary("activateRestore", "Activate a restored cluster")
+        .description(
+            "Returns all lost payments, mails their buyers, and then opens sales. This cannot be undone. The original cluster must be \
+             stopped for good.",
+        )
+        .request(json!({"incarnation": 1_790_000_000}))
+        .response(204, "The standby is over. `GET /backup` shows when sales are open.")
+        .written()
+        .problems(&[WrongState]);
+}
+
+async fn lost_payments(State(app): State<App>, cx: Context, paging: Paging) -> JsonResult<ListOut<LostPayment>> {
+    Ok(JsonResponse::page(&app.backend.lost_payments(cx, paging.cursor()).await?, &paging, Clone::clone))
+}
+
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+struct ActivateBody {
+    /// `recovery.incarnation` of `GET /backup`. It keeps a request that is meant for one restored cluster from activating another.
+    incarnation: u64,
+}
+
+async fn activate(State(app): State<App>, write: WriteContext, Json(body): Json<ActivateBody>) -> HttpResult<NoContent> {
+    Ok(NoContent::written(&app.backend.activate(write, body.incarnation).await?))
 }
 
 async fn create(State(app): State<App>, write: WriteContext) -> JsonResult<BackupView> {

@@ -1,5 +1,6 @@
 //! `boxoffice backup`: creates, lists, verifies and restores backups.
 
+mod activate;
 mod create;
 mod list;
 mod restore;
@@ -39,6 +40,9 @@ pub enum BackupCommand {
                       boxoffice backup restore --from /mnt/backups --until 2026-11-26T10:00:00Z --into n1.toml,n2.toml,n3.toml \\\n    \
                       --out restored")]
     Restore(restore::RestoreArgs),
+    /// Put a restored cluster into service: list the payments whose orders are lost, refund them, and open sales.
+    #[command(after_help = "Examples:\n  boxoffice backup activate --dry-run\n  boxoffice backup activate")]
+    Activate(activate::ActivateArgs),
     /// Show the backup schedule: target, interval, last successful and next backup.
     #[command(after_help = "Example:\n  boxoffice backup schedule --token \"$TOKEN\"")]
     Schedule(schedule::ScheduleArgs),
@@ -129,6 +133,15 @@ fn parse_time(text: &str) -> Result<u64, String> {
     u64::try_from(at.as_microsecond()).map_err(|_| "the time must be after 1970".to_owned())
 }
 
+/// What a restored cluster waits for before it sells, from the response to `GET /backup`.
+pub fn waits_for(status: &serde_json::Value) -> Option<&'static str> {
+    match status["recovery"]["state"].as_str()? {
+        "standby" => Some("on standby after a restore: no sales, payments, e-mails, webhooks or backups until `boxoffice backup activate`"),
+        "reconciling" => Some("activated after a restore: no sales until the payment provider has returned the lost payments"),
+        _ => None,
+    }
+}
+
 /// Reports progress.
 fn print_progress(line: String) {
     eprintln!("{line}");
@@ -143,6 +156,7 @@ pub fn run(command: BackupCommand) -> anyhow::Result<ExitCode> {
         BackupCommand::List(args) => runtime.block_on(list::run(args)),
         BackupCommand::Verify(args) => runtime.block_on(verify::run(args)),
         BackupCommand::Restore(args) => runtime.block_on(restore::run(args)),
+        BackupCommand::Activate(args) => runtime.block_on(activate::run(args)),
         BackupCommand::Schedule(args) => runtime.block_on(schedule::run(args)),
     }
 }

@@ -95,10 +95,8 @@ pub async fn run(args: RestoreArgs) -> anyhow::Result<ExitCode> {
                 if let Some(out) = &args.out {
                     println!("Copy the files of each folder in {} to the data_dir of its node.", out.display());
                 }
-                println!(
-                    "Start the nodes. Sales reopen after all open payments are checked with the payment provider. To see the progress:"
-                );
-                println!("  boxoffice backup schedule");
+                println!("Start the nodes. They stay on standby, without any effect on buyers. Unless this is a drill, then run:");
+                println!("  boxoffice backup activate");
             }
         }
         output @ (Output::Json | Output::Jsonl) => output.print_json(&json!({

@@ -63,6 +63,7 @@ fn lines(status: &Value) -> Vec<String> {
         let payments = format!("{} payments checked, {} refunded", recovery["payments_checked"], recovery["payments_refunded"]);
         lines.push(format!("restored   {more}, {}: {payments}", text(&recovery["state"])));
     }
+    lines.extend(super::waits_for(status).map(|what| format!("warning    {what}")));
     lines
 }
 

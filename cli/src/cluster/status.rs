@@ -77,8 +77,11 @@ fn problems(lines: &[Value], statuses: &[NodeView]) -> Vec<String> {
     problems
 }
 
-/// The age of the last successful backup.
+/// The age of the last successful backup, or why none is made.
 fn backup_line(backup: &Value) -> String {
+    if let Some(what) = crate::backup::waits_for(backup) {
+        return what.to_owned();
+    }
     if let Some(failure) = backup["failure"].as_str() {
         return format!("backup: failing: {failure}");
     }

@@ -230,6 +230,9 @@ fn check_backup(status: Option<&Value>) -> Finding {
     const ALL: &str = "the cluster";
     let advice = "see docs/backup.md";
     let Some(status) = status else { return Finding::new(Verdict::Warn, "backup", ALL, "status unknown", advice) };
+    if let Some(what) = crate::backup::waits_for(status) {
+        return Finding::new(Verdict::Warn, "restore", ALL, what, advice);
+    }
     if let Some(failure) = status["failure"].as_str() {
         return Finding::new(Verdict::Fail, "backup", ALL, failure, advice);
     }

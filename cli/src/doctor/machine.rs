@@ -36,7 +36,9 @@ pub fn check_machine(path: &Path) -> Vec<Finding> {
 }
 
 fn configuration(config: &Config, path: &Path) -> Finding {
-    match boxoffice_node::process::secret::read(&config.secret_file).and_then(|_| boxoffice_node::payments::open(config).map(|_| ())) {
+    match boxoffice_node::process::secret::read(&config.secret_file)
+        .and_then(|_| boxoffice_node::payments::open(config, Default::default()).map(|_| ()))
+    {
         Ok(()) => Finding::new(Verdict::Ok, "configuration", HERE, format!("{} is valid, node {}", path.display(), config.node.0), ""),
         Err(error) => Finding::new(
             Verdict::Fail,

@@ -83,6 +83,11 @@ impl Cluster {
         self.retry_command(&["cluster", "reset-time", "-o", "json"]).await.map(drop)
     }
 
+    /// Ends the standby after a restore.
+    pub async fn activate(&self) -> anyhow::Result<()> {
+        self.retry_command(&["backup", "activate", "--yes"]).await.map(drop)
+    }
+
     /// The number of the next rescue, starting at 1.
     pub fn next_rescue(&self) -> u64 {
         (1..).take_while(|number| self.options.folder.join(format!("rescue-{number}")).exists()).count() as u64 + 1

@@ -100,6 +100,7 @@ impl Nemesis<'_> {
         for node in &nodes {
             self.wait_for(*node).await?;
         }
+        self.cluster.activate().await?;
         let is_real = damaged.iter().all(|count| *count > 0) && refused == nodes.len();
         Ok((is_real, format!("frames damaged on each node: {damaged:?}; {refused} refused to start; restored from the data of all nodes")))
     }

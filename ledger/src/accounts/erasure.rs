@@ -90,6 +90,7 @@ impl AccountLedger {
             | AccountCommand::Cluster(_)
             | AccountCommand::WrongPassword { .. }
             | AccountCommand::EventChanged { .. }
+            | AccountCommand::OrderLost { .. }
             | AccountCommand::Mailed { .. }
             | AccountCommand::Audited(_)
             | AccountCommand::Denied { .. }

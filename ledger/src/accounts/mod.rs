@@ -325,6 +325,7 @@ impl AccountLedger {
                 ledger.queue_access_notice(*user, NoticeKind::WebhookDisabled(*webhook));
                 Ok(AccountOutcome::Done)
             }),
+            AccountCommand::OrderLost { request, email, order } => self.queue_lost_order(*request, email, *order),
             AccountCommand::Mailed { mail, numbers } => {
                 self.notices.remove(*mail, numbers);
                 reply_of(Ok(AccountOutcome::Done))

@@ -12,8 +12,9 @@ use super::{Account, AccountLedger, NOTICE, Notices, hash_record};
 use crate::command::{Delivery, Incident, Mail, OrderRecord, Role};
 use crate::cow::CowKey;
 use crate::ids::{EventId, HoldId, OrderId, Request, RequestId, SessionId, TicketId, UserId, WebhookId};
+use crate::model::backup::LostOrder;
 use crate::model::tickets::{TicketRecord, TicketState};
-use crate::outcome::AccountOutcome;
+use crate::outcome::{AccountOutcome, Reply};
 use crate::states::OrderState;
 use crate::time::{Now, Steady, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
@@ -141,6 +142,9 @@ pub enum NoticeKind {
     /// The event was cancelled while the user was on its waiting list.
     #[n(18)]
     WaitlistEnded,
+    /// A restore has lost this order of the recipient. The notice belongs to no account.
+    #[n(19)]
+    OrderLost(#[n(0)] LostOrder),
 }
 
 /// The access to an account that ended with a new password, or when the user logged out everywhere.
@@ -203,6 +207,13 @@ impl AccountLedger {
         if let Delivery::Ticket(ticket) = record {
             self.queue_offer_notice(known.ticket(ticket.id), ticket);
         }
+    }
+
+    pub(super) fn queue_lost_order(&mut self, request: Request, email: &str, order: LostOrder) -> Reply<AccountOutcome> {
+        self.run_once(request.changes(order.id.slot()), super::check::email(email), |ledger| {
+            ledger.queue(Notice { user: UserId(0), event: None, news: NoticeKind::OrderLost(order), to: Some(email.into()) });
+            Ok(AccountOutcome::Done)
+        })
     }
 
     /// Queues a notice that belongs to no stored record. A repeated delivery queues nothing.

@@ -38,6 +38,9 @@ fn audit_details(command: &CatalogCommand, id: u128, version: u64) -> Option<(Au
         CatalogCommand::DeleteEvent { event, .. } => return Some((AuditAction::EventChanged, text(*event), "deleted: draft".into())),
         CatalogCommand::Exported { event, what, .. } => return Some((AuditAction::DataExported, text(*event), what.clone())),
         CatalogCommand::RotateKey { .. } => return Some((AuditAction::KeyRotated, format!("{id}"), String::new())),
+        CatalogCommand::BackupStatus(BackupCommand::Activate { .. }) => {
+            return Some((AuditAction::RestoreActivated, text(BackupId(id)), String::new()));
+        }
         CatalogCommand::PutVenue { venue, .. } => (AuditAction::VenueChanged, text(VenueId(id)), venue.name.clone()),
         CatalogCommand::PutPerformer { performer, .. } => (AuditAction::PerformerChanged, text(PerformerId(id)), performer.name.clone()),
         CatalogCommand::PutEvent { event, .. } => {

@@ -4,9 +4,9 @@ use alloc::format;
 
 use super::check::malformed;
 use super::{CatalogLedger, rejected, reply_of};
-use crate::model::backup::{BackupCommand, BackupStatus, FAILURE_BYTES_MAX, GROUPS_MAX};
+use crate::model::backup::{BackupCommand, BackupStatus, FAILURE_BYTES_MAX, GROUPS_MAX, RecoveryState};
 use crate::model::members::Members;
-use crate::outcome::{CatalogOutcome, Reply};
+use crate::outcome::{CatalogOutcome, Rejection, Reply};
 
 impl CatalogLedger {
     pub fn backup_status(&self) -> &BackupStatus {
@@ -39,6 +39,16 @@ impl CatalogLedger {
                 // founders.
                 self.members = Members::default();
                 reply_of(Ok(CatalogOutcome::Done))
+            }
+            BackupCommand::Activate { incarnation } => {
+                reply_of(match self.backup_status.recovery.as_mut().filter(|recovery| recovery.incarnation == *incarnation) {
+                    Some(recovery) if recovery.state == RecoveryState::Standby => {
+                        (recovery.state, recovery.lost_until) = (RecoveryState::Reconciling, self.now.clock);
+                        Ok(CatalogOutcome::Stored { id: recovery.backup.0, version: 1 })
+                    }
+                    Some(_) => Ok(CatalogOutcome::Done),
+                    None => Err(Rejection::WrongState { detail: "this cluster did not start from that restore: see GET /backup".into() }),
+                })
             }
             BackupCommand::Reconciled { incarnation, asked, returned } => {
                 self.backup_status.mark_reconciled(*incarnation, *asked, *returned);

@@ -8,6 +8,7 @@ use alloc::vec::Vec;
 use super::{Audited, Delivery, ErasureCommand, Role, Scopes};
 use crate::ids::{EventId, KeyId, Request, SecretHash, SessionId, UserId, WebhookId};
 use crate::level::Level;
+use crate::model::backup::LostOrder;
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
 
@@ -183,6 +184,16 @@ pub enum AccountCommand {
         user: UserId,
         #[n(1)]
         command: ErasureCommand,
+    },
+    /// Mail a buyer that a restore has lost their order. It may have lost their account too.
+    #[n(30)]
+    OrderLost {
+        #[n(0)]
+        request: Request,
+        #[n(1)]
+        email: String,
+        #[n(2)]
+        order: LostOrder,
     },
 }
 

@@ -6,10 +6,12 @@ use alloc::vec::Vec;
 
 use crate::codec::{self, CodecError};
 use crate::digest::RecordHasher;
-use crate::ids::{BackupId, Request};
+use crate::ids::{BackupId, EventId, OrderId, Request};
+use crate::money::Currency;
 use crate::snapshot::FrameWriter;
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
+use strum::{IntoStaticStr, VariantNames};
 
 /// The most groups of a cluster.
 pub const GROUPS_MAX: usize = 1_000;
@@ -50,15 +52,46 @@ pub struct Recovery {
     /// The state contains nothing that is later than this time.
     #[n(2)]
     pub cut_at: Timestamp,
-    /// Whether all payments after the cut are settled, so that sales are open.
+    /// The old cluster may have sold tickets up to this time: that of the restore at first, and then that of the activation.
+    #[n(6)]
+    pub lost_until: Timestamp,
     #[n(3)]
-    pub is_open: bool,
+    pub state: RecoveryState,
     /// The number of payments that the provider was asked about.
     #[n(4)]
     pub asked: u64,
     /// The number of payments that were refunded, because the cut does not contain their orders.
     #[n(5)]
     pub returned: u64,
+}
+
+/// A paid order that a restore has lost, as far as the payment provider knows it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct LostOrder {
+    #[n(0)]
+    pub id: OrderId,
+    #[n(1)]
+    pub event: EventId,
+    /// In minor units.
+    #[n(2)]
+    pub total: u64,
+    #[n(3)]
+    pub currency: Currency,
+}
+
+/// The steps from a restore to open sales.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr, VariantNames)]
+#[cbor(index_only)]
+#[strum(serialize_all = "snake_case")]
+pub enum RecoveryState {
+    /// The cluster may be a copy of one that still runs, so it has no effect on the outside world.
+    #[n(0)]
+    Standby,
+    /// An operator has activated it. The payments of lost orders are being returned.
+    #[n(1)]
+    Reconciling,
+    #[n(2)]
+    Open,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
@@ -93,6 +126,12 @@ pub enum BackupCommand {
     /// The last log entry of each group that the newest backup contains, ascending by group. Nodes must keep all later entries.
     #[n(4)]
     Shipped(#[n(0)] Vec<(u32, u64)>),
+    /// An operator ends the standby of this incarnation. A repeat changes nothing.
+    #[n(5)]
+    Activate {
+        #[n(0)]
+        incarnation: u64,
+    },
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]
@@ -116,7 +155,12 @@ pub struct BackupStatus {
 impl BackupStatus {
     /// Whether seats may be sold. After a restore, sales are closed until payments are settled.
     pub fn is_open(&self) -> bool {
-        self.recovery.is_none_or(|recovery| recovery.is_open)
+        self.recovery.is_none_or(|recovery| recovery.state == RecoveryState::Open)
+    }
+
+    /// Whether the cluster was restored, and waits for an operator to activate it.
+    pub fn is_standby(&self) -> bool {
+        self.recovery.is_some_and(|recovery| recovery.state == RecoveryState::Standby)
     }
 
     /// The last log entry of a group that the newest backup contains; 0 = none.
@@ -142,8 +186,10 @@ impl BackupStatus {
 
     /// Has no effect if it concerns another incarnation of the cluster.
     pub(crate) fn mark_reconciled(&mut self, incarnation: u64, asked: u64, returned: u64) {
-        if let Some(recovery) = self.recovery.as_mut().filter(|recovery| recovery.incarnation == incarnation && !recovery.is_open) {
-            *recovery = Recovery { is_open: true, asked, returned, ..*recovery };
+        if let Some(recovery) = self.recovery.as_mut().filter(|recovery| recovery.incarnation == incarnation)
+            && recovery.state == RecoveryState::Reconciling
+        {
+            *recovery = Recovery { state: RecoveryState::Open, asked, returned, ..*recovery };
         }
     }
 

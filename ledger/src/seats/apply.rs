@@ -3,29 +3,26 @@
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::booking::hold::Buyer;
 use super::booking::lifecycle::{forget_before, not_found};
 use super::booking::seating_index::SeatingIndex;
+use super::dispatch::run;
 use super::event::EventSale;
-use super::payments::pay::Decision;
-use super::payments::refund::RefundRequest;
 use super::schedule::Agenda;
 use super::transaction::Transaction;
 use super::validate::{self, malformed};
 use super::{SeatLedger, archive, hashes};
 use crate::codec::{self, CodecError};
-use crate::command::{PaymentCommand, SaleTerms, SeatCommand};
+use crate::command::{SaleTerms, SeatCommand};
 use crate::digest::Digest;
-use crate::ids::{EventId, OrderId, PlanHash, RefundId, Slot};
+use crate::ids::{EventId, PlanHash, Slot};
 use crate::level::Level;
 use crate::machine::Machine;
 use crate::model::change::Change;
-use crate::model::orders::order_of;
 use crate::model::promos::PromoAction;
 use crate::outcome::{Rejection, Reply, SeatOutcome};
 use crate::requests::{Requests, Write};
 use crate::states::SaleState;
-use crate::time::{Millis, Now, Steady};
+use crate::time::{Now, Steady};
 
 /// Earlier times are raised to this one, because zero means "never" in the records.
 const FIRST_US: u64 = 1;
@@ -83,6 +80,7 @@ impl Machine for SeatLedger {
         let mut all = self.digest;
         all.add(hashes::clock(self.now));
         all.add(self.level.hash());
+        self.restored_at.into_iter().for_each(|at| all.add(hashes::restore(at)));
         all.merge(self.requests.accumulator());
         all.merge(self.stubs.accumulator());
         all.merge(self.blobs.accumulator());
@@ -223,6 +221,7 @@ impl SeatLedger {
                 let mut tx = Transaction {
                     now: self.now,
                     level: self.level,
+                    restored_at: self.restored_at,
                     sale,
                     digest: &mut self.digest,
                     outbox: &mut self.outbox,
@@ -337,7 +336,16 @@ impl SeatLedger {
     fn tx<'a>(&'a mut self, event: EventId, changes: &'a mut Vec<Change>) -> Option<Transaction<'a>> {
         let agenda = self.agenda.as_mut()?;
         let sale = Arc::make_mut(self.events.get_mut(&event)?);
-        Some(Transaction { now: self.now, level: self.level, sale, digest: &mut self.digest, outbox: &mut self.outbox, agenda, changes })
+        Some(Transaction {
+            now: self.now,
+            level: self.level,
+            restored_at: self.restored_at,
+            sale,
+            digest: &mut self.digest,
+            outbox: &mut self.outbox,
+            agenda,
+            changes,
+        })
     }
 
     /// Expires every hold whose deadline has passed, in order of deadline and id. Then offers all of their seats to the waiting lists.
@@ -396,92 +404,4 @@ impl SeatLedger {
             agenda.deadlines.cancel(due, |due| super::schedule::is_live(&self.events, due));
         }
     }
-}
-
-/// Runs a command about one event's sale.
-fn run(tx: &mut Transaction<'_>, command: &SeatCommand) -> Decision {
-    match command {
-        SeatCommand::SetSale { action, .. } => new(tx.move_sale(*action)),
-        SeatCommand::Hold { hold, user, choice, expect_total, promo, bounds, .. } => {
-            let buyer = Buyer { hold: *hold, user: *user, expect_total: *expect_total, bounds: *bounds, is_offer: false };
-            new(tx.hold(&buyer, choice, promo.as_deref()))
-        }
-        SeatCommand::Extend { hold, actor, .. } => new(tx.extend(*hold, *actor)),
-        SeatCommand::Release { hold, actor, .. } => new(tx.release(*hold, *actor)),
-        SeatCommand::PayBegin { hold, user, order, attempt, method, card, .. } => {
-            new(tx.pay_begin(*hold, *user, *order, *attempt, method, *card))
-        }
-        SeatCommand::Confirm { order, attempt, authorized, reference, .. } => tx.confirm(*order, *attempt, *authorized, reference),
-        SeatCommand::PayFail { order, attempt, code, .. } => tx.pay_fail(*order, *attempt, code),
-        SeatCommand::PayUnknown { order, attempt, .. } => tx.pay_unknown(*order, *attempt),
-        SeatCommand::Captured { order, attempt, .. } => tx.mark_captured(*order, *attempt),
-        SeatCommand::Void { request, tickets, actor, reason, block, .. } => new(tx.refund(&RefundRequest {
-            order: tickets.first().map_or(OrderId(0), |&ticket| order_of(ticket).0),
-            refund: RefundId(request.id.0),
-            tickets,
-            amount: None,
-            actor: *actor,
-            reason,
-            block: *block,
-            until: None,
-            step: 0,
-        })),
-        SeatCommand::Payment(command) => run_payment(tx, command),
-        SeatCommand::Block { seats, action, .. } => new(tx.block(seats, *action)),
-        #[cfg(debug_assertions)]
-        SeatCommand::Next(next) => new(next.run(tx)),
-        SeatCommand::Ticket { action, .. } => tx.ticket_action(action),
-        SeatCommand::Promo { action, .. } => new(tx.promo_action(action)),
-        SeatCommand::Reprice { level, version, from, .. } => new(tx.reprice(*level, *version, *from)),
-        SeatCommand::SetPolicy { level, policy, reason, price, .. } => new(tx.set_policy(*level, policy, *price, reason)),
-        SeatCommand::SetTerms { terms, start, .. } => Ok((tx.correct_terms(terms, *start), false)),
-        SeatCommand::SetCapacity { area, capacity, .. } => new(tx.set_capacity(*area, *capacity)),
-        SeatCommand::SetTypes { hold, user, types, bounds, .. } => new(tx.set_types(*hold, *user, types, bounds)),
-        SeatCommand::Queue(command) => tx.queue_command(command),
-        SeatCommand::PlanChunk(_)
-        | SeatCommand::CreateEvent { .. }
-        | SeatCommand::OutboxAck { .. }
-        | SeatCommand::Archive(_)
-        | SeatCommand::Pulse
-        | SeatCommand::Raise(_)
-        | SeatCommand::Audited(_) => Ok((SeatOutcome::Done, false)),
-    }
-}
-
-/// Runs a command about money.
-fn run_payment(tx: &mut Transaction<'_>, command: &PaymentCommand) -> Decision {
-    match command {
-        PaymentCommand::Note { order, attempt, reference, action, bank_time_ms, .. } => {
-            tx.record_reference(*order, *attempt, reference, action.as_deref().map(|url| (url, Millis(*bank_time_ms))))
-        }
-        PaymentCommand::Voided { order, attempt, .. } => tx.mark_voided(*order, *attempt),
-        PaymentCommand::CaptureFailed { order, attempt, code, .. } => tx.mark_capture_failed(*order, *attempt, code),
-        PaymentCommand::Refund { order, refund, tickets, amount, actor, reason, block, until, step, .. } => {
-            new(tx.refund(&RefundRequest {
-                order: *order,
-                refund: *refund,
-                tickets,
-                amount: *amount,
-                actor: *actor,
-                reason,
-                block: *block,
-                until: *until,
-                step: *step,
-            }))
-        }
-        PaymentCommand::RefundsReported { order, refunds, organiser, .. } => tx.record_refunds(*order, refunds, *organiser),
-        PaymentCommand::RefundRefused { order, refund, amount, code, organiser, .. } => {
-            tx.record_refusal(*order, *refund, *amount, code, *organiser)
-        }
-        PaymentCommand::PaidElsewhere { order, refund, staff, reason, .. } => new(tx.paid_elsewhere(*order, *refund, *staff, reason)),
-        PaymentCommand::SellInPerson { hold, order, buyer, sale, .. } => new(tx.sell_in_person(*hold, *order, *buyer, *sale)),
-        PaymentCommand::RefundNext { limit, step, .. } => new(tx.refund_next(*limit, *step)),
-        PaymentCommand::Dispute { order, dispute, state, amount, organiser, .. } => {
-            tx.record_dispute(*order, dispute, *state, *amount, *organiser)
-        }
-    }
-}
-
-fn new(result: Result<SeatOutcome, Rejection>) -> Decision {
-    result.map(|outcome| (outcome, false))
 }

@@ -14,7 +14,7 @@ use crate::ids::{EventId, PlanHash, UserId};
 use crate::model::orders::{Attempt, Order, Ticket, TicketPlace};
 use crate::model::plan::{AreaIndex, SeatIndex};
 use crate::model::tickets::TicketRecord;
-use crate::time::Now;
+use crate::time::{Now, Timestamp};
 
 const CLOCK: u32 = 100;
 const HEAD: u32 = 101;
@@ -29,6 +29,11 @@ const ORDER_RECORD: u32 = 109;
 const OUTBOX: u32 = 110;
 const CURSOR: u32 = 111;
 const DELIVERY: u32 = 113;
+const RESTORE: u32 = 199;
+
+pub(crate) fn restore(at: Timestamp) -> u128 {
+    RecordHasher::new(RESTORE).u64(at.0).finish()
+}
 
 pub(crate) fn clock(now: Now) -> u128 {
     RecordHasher::new(CLOCK).now(now).finish()

@@ -9,6 +9,7 @@ use super::SeatLedger;
 use super::booking::lifecycle::forget_before;
 use super::event::EventSale;
 use super::hashes;
+use super::payments::receipts::PER_SECOND_MAX;
 use super::records::{AreaCell, Cell, Hold, TTLS_MAX, UserCount};
 use super::schedule::Agenda;
 use crate::digest::Accumulator;
@@ -170,8 +171,9 @@ pub(super) fn check_event(sale: &EventSale, ledger: &SeatLedger) -> Check {
         must!(order.receipt == 0 || receipts.insert(order.receipt), "receipt {} was issued twice", order.receipt);
     }
     // Receipt numbers are consecutive.
-    must!(receipts.len() as u64 == sale.head.receipts, "{} receipts, but the last number is {}", receipts.len(), sale.head.receipts);
-    must!(receipts.last().is_none_or(|&last| last == sale.head.receipts), "the receipts have gaps");
+    let last = receipts.last().copied().unwrap_or(0);
+    must!(last == sale.head.receipts, "the last receipt is {last}, but the last number is {}", sale.head.receipts);
+    must!(receipts.iter().all(|number| number % PER_SECOND_MAX == 1 || receipts.contains(&(number - 1))), "the receipts have gaps");
     check_seats(sale, &cells)?;
     check_areas(sale, &areas)?;
     check_users(sale, &users)?;

@@ -19,6 +19,7 @@ mod archive;
 mod audited;
 mod booking;
 mod deadlines;
+mod dispatch;
 mod erasure;
 mod event;
 mod hashes;
@@ -60,7 +61,7 @@ use crate::ids::EventId;
 use crate::level::Level;
 use crate::outbox::Outbox;
 use crate::requests::Requests;
-use crate::time::Now;
+use crate::time::{Now, Timestamp};
 use schedule::Agenda;
 
 /// The state of one event group.
@@ -69,6 +70,8 @@ pub struct SeatLedger {
     /// The times of the last applied entry.
     now: Now,
     level: Level,
+    /// When the state was last restored from a backup. Receipt numbers depend on it.
+    restored_at: Option<Timestamp>,
     events: BTreeMap<EventId, Arc<EventSale>>,
     /// Of events that are archived, or were once.
     stubs: Stubs,
@@ -89,6 +92,7 @@ impl Clone for SeatLedger {
         Self {
             now: self.now,
             level: self.level,
+            restored_at: self.restored_at,
             events: self.events.clone(),
             stubs: self.stubs.clone(),
             blobs: self.blobs.clone(),

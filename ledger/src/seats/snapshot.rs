@@ -36,6 +36,7 @@ const HOLD: u8 = 18;
 const ORDER: u8 = 19;
 const TARGET: u8 = 20;
 const DELIVERY: u8 = 21;
+const RESTORE: u8 = 22;
 const WAITLIST: u8 = 73;
 const LISTED_PLACE: u8 = 74;
 const PERSON: u8 = 75;
@@ -50,6 +51,7 @@ impl SeatLedger {
         let header = Header { machine: MACHINE, now: self.now, request_limit: self.requests.limit(), level: self.level };
         let mut writer = FrameWriter::new(sink, &header);
         self.requests.write_snapshot(&mut writer);
+        self.restored_at.iter().for_each(|at| writer.record(RESTORE, at));
         self.blobs.write_snapshot(&mut writer);
         for sale in self.events.values() {
             write_event(sale, &mut writer);
@@ -74,6 +76,7 @@ impl SeatLedger {
         while let Some((kind, bytes)) = reader.next_record()? {
             match kind {
                 REMEMBERED => ledger.requests.read_record(bytes)?,
+                RESTORE => ledger.restored_at = Some(read_record(bytes)?),
                 BLOB => ledger.blobs.read_record(bytes)?,
                 EVENT => {
                     ledger.close(open.take())?;

@@ -17,7 +17,7 @@ use crate::model::orders::{Attempt, Order, TicketPlace};
 use crate::model::plan::{AreaIndex, SeatIndex};
 use crate::outbox::{Outbox, target_of};
 use crate::states::{HoldState, OrderState, SaleState, SeatState};
-use crate::time::Now;
+use crate::time::{Now, Timestamp};
 
 /// One event's records, opened for one command.
 pub(crate) struct Transaction<'a> {
@@ -26,6 +26,7 @@ pub(crate) struct Transaction<'a> {
     /// The group's feature level. It decides which rules apply to the command.
     #[cfg_attr(not(debug_assertions), expect(dead_code, reason = "no rule depends on the level yet"))]
     pub(crate) level: Level,
+    pub(crate) restored_at: Option<Timestamp>,
     pub(crate) sale: &'a mut EventSale,
     pub(crate) digest: &'a mut Accumulator,
     pub(crate) outbox: &'a mut Outbox,
@@ -40,14 +41,6 @@ impl Transaction<'_> {
         let from = core::mem::replace(&mut self.sale.head.state, state);
         self.digest.add(self.sale.head_hash());
         self.changes.push(Change::Sale { event: self.sale.id, from, state });
-    }
-
-    /// Issues the next receipt number.
-    pub(crate) fn next_receipt(&mut self) -> u64 {
-        self.digest.remove(self.sale.head_hash());
-        self.sale.head.receipts += 1;
-        self.digest.add(self.sale.head_hash());
-        self.sale.head.receipts
     }
 
     /// Sets a seat's record. Emits no `Change`.

@@ -236,15 +236,20 @@ impl<'a> Replayed<'a> {
     ///
     /// # Errors
     /// When its snapshot can no longer be read, or the result is not the state that was checked.
-    pub async fn freeze(&self, group: GroupId) -> anyhow::Result<(Summary, Box<dyn Frozen>)> {
-        let (summary, frozen) = match self.source.stored.counts().kind(group) {
+    pub async fn freeze(&self, group: GroupId, restored_at: Timestamp) -> anyhow::Result<(Summary, Box<dyn Frozen>)> {
+        let (replayed, frozen) = match self.source.stored.counts().kind(group) {
             Some(GroupKind::Catalog) => return Ok(self.catalog.freeze()),
-            Some(GroupKind::Events) => self.source.replay::<SeatLedger>(group).await?.freeze(),
-            Some(GroupKind::Users) => self.source.replay::<AccountLedger>(group).await?.freeze(),
+            Some(GroupKind::Events) => {
+                let mut seats = self.source.replay::<SeatLedger>(group).await?;
+                let replayed = seats.summary();
+                seats.machine.mark_restored(restored_at);
+                (replayed, seats.freeze())
+            }
+            Some(GroupKind::Users) => self.source.replay::<AccountLedger>(group).await.map(|users| (users.summary(), users.freeze()))?,
             None => bail!("there is no group {group} in this cluster"),
         };
-        ensure!(self.groups.get(&group) == Some(&summary), "the second replay of group {group} differs from the first");
-        Ok((summary, frozen))
+        ensure!(self.groups.get(&group) == Some(&replayed), "the second replay of group {group} differs from the first");
+        Ok(frozen)
     }
 
     /// The queues whose join lists are still kept at this time.

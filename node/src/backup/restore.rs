@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::time::{SystemTime, UNIX_EPOCH};
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context, bail, ensure};
 use boxoffice_cluster_config::file::Config;
@@ -11,7 +11,7 @@ use boxoffice_cluster_config::groups::Shard;
 use boxoffice_cluster_config::ids::{ClusterId, NodeId};
 use boxoffice_ledger::command::CatalogCommand;
 use boxoffice_ledger::ids::EventId;
-use boxoffice_ledger::model::backup::{BackupCommand, Recovery};
+use boxoffice_ledger::model::backup::{BackupCommand, Recovery, RecoveryState};
 use boxoffice_ledger::model::members::{Founder, MemberCommand, MemberState, Members};
 use boxoffice_ledger::seats::ListedFile;
 use boxoffice_ledger::time::Timestamp;
@@ -76,7 +76,7 @@ impl Plan {
         ensure!(cut_us <= stored.head.until_us, "{} ends at {}: choose an earlier time", stored.backup, format_time(stored.head.until_us));
         ensure!(stored.begins_us() <= cut_us, "{} starts at {}: use an older backup", stored.backup, format_time(stored.begins_us()));
         // In seconds since the Unix epoch, so that each restore has a new incarnation, even of the same backup.
-        let now_s = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs();
+        let now_s = since_epoch().as_secs();
         let cluster_id = ClusterId::from_random(new_id::entropy() as u64);
         Ok(Self { configs, cut_us, incarnation: now_s.max(stored.manifest.incarnation + 1), cluster_id })
     }
@@ -124,11 +124,14 @@ impl Plan {
     ) -> anyhow::Result<()> {
         let founders = self.founders(state.catalog.machine.members())?;
         let book = book_of(&founders);
+        // This machine's clock may be behind.
+        let restored_at = Timestamp((since_epoch().as_micros() as u64).max(self.cut_us));
         let recovery = Recovery {
             backup: stored.backup,
             incarnation: self.incarnation,
             cut_at: Timestamp(self.cut_us),
-            is_open: false,
+            lost_until: restored_at,
+            state: RecoveryState::Standby,
             asked: 0,
             returned: 0,
         };
@@ -137,7 +140,7 @@ impl Plan {
         ensure!(!state.catalog.machine.members().is_empty(), "the numbers or addresses in [[members]] are not valid");
         self.configs.iter().try_for_each(|config| self.begin(config, &book))?;
         for group in stored.counts().all() {
-            let (summary, mut frozen) = state.freeze(group).await?;
+            let (summary, mut frozen) = state.freeze(group, restored_at).await?;
             let members = book.holders(group);
             for Config { cluster, data_dir, .. } in self.configs.iter().filter(|config| members.contains(&config.node)) {
                 let restored = NewIncarnation { cluster: cluster.clone(), incarnation: self.incarnation, members: members.clone() };
@@ -203,6 +206,10 @@ impl Plan {
         }
         Ok(())
     }
+}
+
+fn since_epoch() -> Duration {
+    SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default()
 }
 
 fn book_of(founders: &[Founder]) -> AddressBook {

@@ -5,6 +5,7 @@ use boxoffice_api::pages::palette::{self, Colors};
 use boxoffice_ledger::accounts::{AccountLedger, Notice, NoticeKind};
 use boxoffice_ledger::command::{EventStatus, OrderRecord};
 use boxoffice_ledger::ids::OrderId;
+use boxoffice_ledger::model::backup::LostOrder;
 use boxoffice_ledger::model::plan::Plan;
 use boxoffice_ledger::model::tickets::TicketRecord;
 use boxoffice_ledger::money::Money;
@@ -80,6 +81,21 @@ pub fn render(notice: &Notice, ledger: &AccountLedger, event: &EventView, ticket
     };
     let text = format!("{text}\nYour tickets: {tickets}\n");
     Some(Email::new(account.email.to_string(), subject, text).with_button("View your tickets", tickets))
+}
+
+/// The e-mail about an order that a restore has lost. `event` is `None` if that is lost too.
+pub fn order_lost(to: String, order: &LostOrder, event: Option<&EventView>, shop: &str) -> Email {
+    let link = event.map_or_else(|| shop.to_owned(), |event| format!("{shop}/e/{}", event.event.id));
+    let text = format!(
+        "We lost your order in a technical failure, and are sorry. Its tickets are no longer valid, and will be refused at the door.\n\n\
+         {}Order number: {}\n\n\
+         We are returning your payment of {}. It can take up to ten days to reach you.\n\nYou can buy new tickets here: {link}\n",
+        event.map(facts).unwrap_or_default(),
+        order.id,
+        Money { amount: order.total, currency: order.currency }
+    );
+    let name = event.map(|event| format!(" for {}", event.event.name)).unwrap_or_default();
+    Email::new(to, format!("Your tickets{name} are no longer valid"), text).with_button("Buy new tickets", &link)
 }
 
 /// The e-mail about seats that are held for a buyer on the waiting list.

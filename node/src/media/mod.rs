@@ -34,6 +34,7 @@ use picture::{Fault, KEPT_BYTES_MAX, Picture};
 use store::{Name, Store};
 
 use crate::download::download;
+use crate::standby::Standby;
 
 /// How long a peer may take to fetch and store a new image.
 const COPY_TIMEOUT: Duration = Duration::from_secs(3);
@@ -51,12 +52,15 @@ pub async fn read_offline(config: &Media, data_dir: &Path, hash: MediaHash) -> a
     Ok(store.read(Name { hash, width: None }).await.filter(|bytes| hash_of(bytes) == hash))
 }
 
-/// Writes an image from a backup into the store of a node.
+/// Writes an image from a backup into the store of a node, unless it is there. A running cluster may use the same bucket.
 ///
 /// # Errors
 /// When the store cannot be opened or written.
 pub async fn restore(config: &Media, data_dir: &Path, hash: MediaHash, bytes: Bytes) -> anyhow::Result<()> {
     let store = Store::open(config, data_dir)?;
+    if store.read(Name { hash, width: None }).await.as_ref() == Some(&bytes) {
+        return Ok(());
+    }
     store.write(Name { hash, width: None }, bytes).await.map_err(|_| anyhow::anyhow!("cannot write image {hash}"))
 }
 
@@ -79,8 +83,9 @@ impl Library {
     ///
     /// # Errors
     /// When the store cannot be opened.
-    pub fn open(config: &Media, data_dir: &Path, peers: BlobPeers, cores: usize) -> anyhow::Result<Arc<Self>> {
-        let store = Store::open(config, data_dir)?;
+    pub fn open(config: &Media, data_dir: &Path, standby: Standby, peers: BlobPeers, cores: usize) -> anyhow::Result<Arc<Self>> {
+        let mut store = Store::open(config, data_dir)?;
+        store.standby = standby;
         let peers = (!store.is_shared()).then_some(peers);
         Ok(Arc::new(Self { base: config.base().into(), ..Self::new(store, peers, (cores / 2).clamp(1, 2)) }))
     }

@@ -13,6 +13,7 @@ use object_store::local::LocalFileSystem;
 use object_store::{Error, ObjectStore, ObjectStoreExt};
 
 use crate::process::disk_space::{LEFT_FREE, has_free};
+use crate::standby::Standby;
 
 /// An image file: the stored image, or a smaller version of it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,6 +42,7 @@ pub struct Store {
     objects: Arc<dyn ObjectStore>,
     /// The directory; `None` for a bucket.
     dir: Option<PathBuf>,
+    pub standby: Standby,
 }
 
 impl Store {
@@ -50,12 +52,12 @@ impl Store {
     /// When the directory cannot be created, or the bucket's keys cannot be read.
     pub fn open(config: &Media, data_dir: &Path) -> anyhow::Result<Self> {
         if let Some(bucket) = &config.s3 {
-            return Ok(Self { objects: super::bucket::open(bucket)?, dir: None });
+            return Ok(Self { objects: super::bucket::open(bucket)?, dir: None, standby: Standby::default() });
         }
         let dir = config.dir.clone().unwrap_or_else(|| data_dir.join("media"));
         std::fs::create_dir_all(&dir).with_context(|| format!("cannot create the image directory {}", dir.display()))?;
         let files = LocalFileSystem::new_with_prefix(&dir).with_context(|| format!("cannot open {}", dir.display()))?.with_fsync(true);
-        Ok(Self { objects: Arc::new(files), dir: Some(dir) })
+        Ok(Self { objects: Arc::new(files), dir: Some(dir), standby: Standby::default() })
     }
 
     /// Whether all nodes share this storage, so that no copies are needed.
@@ -90,8 +92,11 @@ impl Store {
     /// Writes a file. It is durable when this returns.
     ///
     /// # Errors
-    /// When the disk is nearly full or the write fails. An existing file is then unchanged.
+    /// When the disk is nearly full, the write fails, or a cluster on standby would change a bucket. An existing file is then unchanged.
     pub async fn write(&self, name: Name, bytes: Bytes) -> Result<(), NotWritten> {
+        if self.is_shared() && self.standby.is_on() {
+            return Err(NotWritten);
+        }
         if let Some(dir) = &self.dir
             && !has_free(dir, LEFT_FREE)
         {
@@ -108,7 +113,7 @@ impl Store {
     /// In memory, and shared.
     #[cfg(test)]
     pub fn in_memory() -> Self {
-        Self { objects: Arc::new(object_store::memory::InMemory::new()), dir: None }
+        Self { objects: Arc::new(object_store::memory::InMemory::new()), dir: None, standby: Standby::default() }
     }
 }
 

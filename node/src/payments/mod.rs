@@ -26,6 +26,7 @@ use signature::Refused;
 use stripe::{Access, StripeProvider};
 
 use crate::process::secret;
+use crate::standby::Standby;
 
 /// State of an attempt at the provider, as of now.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -57,7 +58,8 @@ pub enum ProviderStatus {
     Cancelled,
 }
 
-/// An attempt to create. All of it is in the ledger, so that any node can repeat the call. Only the event's name can differ then.
+/// An attempt to create. All of it is in the ledger, so that any node can repeat the call. Only the event's name and the buyer's address
+/// can differ then.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Charge {
     pub origin: Origin,
@@ -69,6 +71,8 @@ pub struct Charge {
     /// The event's current name, by which people recognise the payment; empty if this node does not know the event yet. A repeat with
     /// another name must return the first attempt.
     pub event_name: String,
+    /// The buyer's address, to reach them if a restore loses the order; `None` if their account cannot be read.
+    pub email: Option<String>,
 }
 
 /// A refund to create.
@@ -126,6 +130,8 @@ pub struct ProviderPayment {
     pub total: Money,
     /// Whether it has or had a dispute.
     pub is_disputed: bool,
+    /// As in [`Charge`].
+    pub email: Option<String>,
 }
 
 /// A page of the provider's list.
@@ -164,6 +170,11 @@ pub trait PaymentProvider: Send + Sync + 'static {
     /// Whether there is a provider. Without one, only free orders can be paid.
     fn takes_payments(&self) -> bool {
         true
+    }
+
+    /// Whether it stores [`Charge::email`]. If not, the address is not looked up.
+    fn stores_email(&self) -> bool {
+        false
     }
 
     /// A fingerprint of the card behind a payment method, the same for each token of the card; `None` if it is not a card.
@@ -221,13 +232,13 @@ pub trait PaymentProvider: Send + Sync + 'static {
 ///
 /// # Errors
 /// When a file with a secret cannot be read, or TLS cannot be set up.
-pub fn open(config: &Config) -> anyhow::Result<(Arc<dyn PaymentProvider>, Arc<Pacer>)> {
+pub fn open(config: &Config, standby: Standby) -> anyhow::Result<(Arc<dyn PaymentProvider>, Arc<Pacer>)> {
     let pacer = Arc::new(Pacer::new(config.payment.requests_per_second));
-    let provider = open_with(config, Arc::clone(&pacer))?;
+    let provider = open_with(config, Arc::clone(&pacer), standby)?;
     Ok((provider, pacer))
 }
 
-fn open_with(config: &Config, pacer: Arc<Pacer>) -> anyhow::Result<Arc<dyn PaymentProvider>> {
+fn open_with(config: &Config, pacer: Arc<Pacer>, standby: Standby) -> anyhow::Result<Arc<dyn PaymentProvider>> {
     let payment = &config.payment;
     let (Some(base_url), Some(key_file)) = (&payment.base_url, &payment.key_file) else {
         return Ok(Arc::new(NoProvider)); // A checked configuration with a provider has both.
@@ -242,6 +253,7 @@ fn open_with(config: &Config, pacer: Arc<Pacer>) -> anyhow::Result<Arc<dyn Payme
         return_url: config.return_url(),
         cluster: config.cluster.0.clone(),
         pacer,
+        standby,
     };
     Ok(Arc::new(StripeProvider::new(access)?))
 }

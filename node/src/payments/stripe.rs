@@ -35,6 +35,7 @@ use super::{
     Charge, DisputeReport, NewRefund, NoResponse, Origin, Payable, PaymentProvider, Payments, ProviderAttempt, ProviderPayment,
     ProviderStatus, Refunding,
 };
+use crate::standby::Standby;
 
 const INTENTS: &str = "/v1/payment_intents";
 const REFUNDS: &str = "/v1/refunds";
@@ -79,6 +80,7 @@ pub struct Access {
     pub cluster: String,
     /// Decides when each request may be sent.
     pub pacer: Arc<Pacer>,
+    pub standby: Standby,
 }
 
 pub struct StripeProvider {
@@ -95,7 +97,7 @@ impl StripeProvider {
     /// # Errors
     /// When TLS cannot be set up, or the key is not a valid header value.
     pub fn new(access: Access) -> anyhow::Result<Self> {
-        let wire = Wire::new(&access.base_url, &access.key, access.pacer)?;
+        let wire = Wire::new(&access.base_url, &access.key, access.pacer, access.standby)?;
         let webhook_secrets = access.webhook_secrets.into_iter().map(String::into_bytes).collect();
         Ok(Self { wire, return_url: access.return_url, cluster: access.cluster, webhook_secrets, searches: Semaphore::new(SEARCHES_MAX) })
     }
@@ -120,10 +122,11 @@ impl StripeProvider {
         if !is_reference(reference) {
             return Err(NoResponse);
         }
-        let intent = match self.wire.post(&format!("{INTENTS}/{reference}/{verb}"), None, &[EXPAND]).await? {
-            ApiResponse::Object { object, .. } => object,
-            ApiResponse::Denied(_) => return Err(NoResponse),
-            ApiResponse::Refused(_) | ApiResponse::KeySpent => self.intent(reference).await?.ok_or(NoResponse)?,
+        let intent = match self.wire.post(&format!("{INTENTS}/{reference}/{verb}"), None, &[EXPAND]).await {
+            Ok(ApiResponse::Object { object, .. }) => object,
+            // On standby nothing was sent, but the original cluster has usually taken this step.
+            Ok(ApiResponse::Denied(_)) | Err(NoResponse) if !self.wire.standby.is_on() => return Err(NoResponse),
+            _ => self.intent(reference).await?.ok_or(NoResponse)?,
         };
         reading::payment_status(&intent).ok_or(NoResponse)
     }
@@ -186,6 +189,10 @@ impl PaymentProvider for StripeProvider {
         amounts::payable(currency)
     }
 
+    fn stores_email(&self) -> bool {
+        true
+    }
+
     async fn card(&self, method: &str) -> Result<Option<String>, NoResponse> {
         if !is_reference(method) {
             return Ok(None);
@@ -219,6 +226,7 @@ impl PaymentProvider for StripeProvider {
             ("description", &description),
             EXPAND,
         ];
+        form.extend(charge.email.as_deref().map(|email| ("metadata[email]", email)));
         form.extend(suffix.as_deref().map(|suffix| ("statement_descriptor_suffix", suffix)));
         form.extend(metadata.iter().map(|(name, value)| (*name, value.as_str())));
         let provider_error = || (ProviderStatus::Declined { code: failure::PROVIDER_ERROR.into() }, String::new());

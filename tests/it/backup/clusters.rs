@@ -41,6 +41,7 @@ async fn a_cluster_that_lost_all_disks_waits_and_is_restored_as_another_one() {
     let members = cluster.client(4, Role::Operator).get("/cluster/member").await.expect(200);
     assert_eq!(members["data"].as_array().expect("a list").iter().map(|member| member["node"].clone()).collect::<Vec<_>>(), NODES);
 
+    activated(&cluster, &NODES).await;
     // With `keep = 1`, each backup deletes all earlier ones of its cluster.
     cluster.json(&["backup", "create", "-o", "json"]).expect("a backup is made");
     assert!(files_in(&dir.join(&old_id)) == old_files, "the backups of the old cluster have changed");

@@ -3,6 +3,7 @@
 
 mod bucket;
 mod clusters;
+mod drill;
 mod shards;
 
 use std::path::{Path, PathBuf};
@@ -96,7 +97,7 @@ pub fn configs(cluster: &Cluster) -> String {
     (1..=cluster.size()).map(|node| cluster.config(node).display().to_string()).collect::<Vec<_>>().join(",")
 }
 
-/// Starts the cluster and waits until sales are open. Returns the status of the restore.
+/// Starts and activates the cluster, and waits until sales are open. Returns the status of the restore.
 pub async fn reopened(cluster: &Cluster) -> Value {
     (1..=cluster.size()).for_each(|node| cluster.spawn(node).expect("the node starts"));
     cluster.wait_ready().expect("the cluster is ready");
@@ -107,11 +108,18 @@ pub async fn reopened(cluster: &Cluster) -> Value {
         (active == cluster.size()).then_some(())
     })
     .await;
-    shop::eventually("sales to be open again", TIMEOUT, async || {
-        let recovery = operator.get("/backup").await.expect(200)["recovery"].clone();
-        (recovery["state"] == "open").then_some(recovery)
-    })
-    .await
+    activated(cluster, &(1..=cluster.size()).collect::<Vec<_>>()).await
+}
+
+/// Activates a restored cluster, and waits until sales are open on these nodes. Returns the status of the restore.
+async fn activated(cluster: &Cluster, nodes: &[u64]) -> Value {
+    cluster.json(&["backup", "activate", "--yes", "-o", "json"]).expect("it is activated");
+    let mut recovery = Value::Null;
+    for operator in nodes.iter().map(|node| cluster.client(*node, Role::Operator)) {
+        let open = async || Some(operator.get("/backup").await.expect(200)["recovery"].take()).filter(|found| found["state"] == "open");
+        recovery = shop::eventually("sales to be open again", TIMEOUT, open).await;
+    }
+    recovery
 }
 
 /// Flips a bit in the middle of a file.
@@ -243,7 +251,7 @@ async fn a_lost_cluster_is_restored_from_its_backup() {
     assert!(again.1.contains("is not empty"), "{again:?}");
     let recovery = reopened(&second).await;
     assert_eq!(recovery["payments_refunded"], 1, "one payment was made after the cut: {recovery}");
-    assert_same_content(&second, &restored, &drill.event).await;
+    assert_same_content(&second, &restored, &drill.buyer).await;
     let buyer = drill.at(&second);
     assert_eq!(shop::seat_states(&buyer, &drill.spared, 2).await, [2, 0]);
     goes_on(&second, &buyer, &drill.event, &lost).await;
@@ -335,9 +343,9 @@ async fn a_backup_without_a_join_list_is_reported_as_failed() {
     assert!(ended["state"] == "failed" && ended["failure"].to_string().contains(&queue.event), "{ended}");
 }
 
-/// Checks that a group started with the state that the restore reported.
-async fn assert_same_content(cluster: &Cluster, restored: &Value, event: &str) {
-    let group = cluster.group_of_event(event);
+/// Checks that a user group started with the state that the restore reported. The other groups also record the restore.
+async fn assert_same_content(cluster: &Cluster, restored: &Value, user: &str) {
+    let group = cluster.group_of_user(user);
     let first = restored["incarnation"].as_u64().expect("a number") << 20;
     let began = cluster.client(1, Role::Operator).get(&format!("/digest/{group}?index={first}")).await.expect(200);
     let stated = restored["groups"].as_array().expect("groups").iter().find(|line| line["group"] == group).expect("it is there");

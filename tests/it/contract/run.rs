@@ -21,7 +21,8 @@ use super::script::Script;
 const SEED: u64 = 20_261_126;
 
 /// Operations that may have no successful response in this test, with the reason.
-const NEVER_DONE: [(&str, &str); 6] = [
+const NEVER_DONE: [(&str, &str); 7] = [
+    ("activateRestore", "it needs a restored cluster, which `backup` has"),
     ("bootstrapCluster", "it succeeds once, when the cluster of this test is started"),
     ("drainMember", "the last node that decides has to stay; `members` drains one of several"),
     ("undrainMember", "as `drainMember`"),

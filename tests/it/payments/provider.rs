@@ -48,6 +48,7 @@ fn adapter(provider: &Provider, key: &str, pacer: &Arc<Pacer>) -> StripeProvider
         return_url: "http://127.0.0.1/back".into(),
         cluster: "test".into(),
         pacer: Arc::clone(pacer),
+        standby: Default::default(),
     })
     .expect("an adapter")
 }
@@ -57,7 +58,7 @@ fn charge(number: u128, method: &str) -> Charge {
     let (attempt, order) = (AttemptId::new(1, slot, number), OrderId::for_tickets(1, slot, number << 16));
     let total = Money { amount: TOTAL, currency: Currency::parse("EUR").expect("a currency") };
     let origin = Origin { attempt, order, event: EventId::new(1, slot, 1) };
-    Charge { origin, total, method: method.to_owned(), begun_s: 0, event_name: "Aida".into() }
+    Charge { origin, total, method: method.to_owned(), begun_s: 0, event_name: "Aida".into(), email: None }
 }
 
 fn declined(code: &str) -> ProviderStatus {

@@ -146,7 +146,14 @@ impl PaymentProvider for Provider {
     async fn payment(&self, reference: &str) -> Result<Option<ProviderPayment>, NoResponse> {
         let found = self.call(|books| books.get(reference.parse::<usize>().ok()?).cloned()).await?;
         let Charge { origin, total, .. } = found.charge;
-        Ok(Some(ProviderPayment { origin, reference: reference.to_owned(), status: found.status(), total, is_disputed: false }))
+        Ok(Some(ProviderPayment {
+            origin,
+            reference: reference.to_owned(),
+            status: found.status(),
+            total,
+            is_disputed: false,
+            email: None,
+        }))
     }
 
     async fn cancel(&self, reference: &str) -> Result<ProviderStatus, NoResponse> {

@@ -30,6 +30,9 @@ export function readCode(code) {
   };
 }
 
+/** When the order of a ticket began, in milliseconds since the Unix epoch: the first 48 bits of its id. @param {string} ticket */
+export const orderedAt = (ticket) => [...ticket.slice(4, 14)].reduce((sum, digit) => sum * 32 + BASE32.indexOf(digit), 0);
+
 /** RFC 9285. @param {string} text */
 function decodeBase45(text) {
   const bytes = [];

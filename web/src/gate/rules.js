@@ -1,13 +1,15 @@
 // What a gate decides without a node, by the rules of ledger/src/seats/tickets/scan.rs, and the search in the door list. Pure functions.
 
 import { isoDay, timeOf } from "../shared/format.js";
+import { orderedAt } from "./code.js";
 
 /** @import { Schema } from "../types.js" */
 /**
  * @typedef {Schema<"Gate"> & {isCancelled?: boolean}} Terms
  * @typedef {Schema<"DoorTicket">} Listed
  * @typedef {{isInside: boolean, entries: number, at: number, gate: string}} Entry the use of a ticket, with its last scan
- * @typedef {{ticket: string, epoch?: number, direction: "in" | "out", at: number, gate: string}} Attempt without an epoch, it is by hand
+ * @typedef {{ticket: string, epoch?: number, direction: "in" | "out", at: number, gate: string, listedAt?: number}} Attempt
+ *   without an epoch, it is by hand. `listedAt` is when the door list was read
  * @typedef {{reason: string, used?: Entry}} Refusal
  */
 
@@ -32,11 +34,14 @@ export function decide(terms, listed, used, attempt) {
 }
 
 /**
- * A signed code that is newer than the door list is valid: its ticket was bought or transferred since.
+ * A signed code that is newer than the door list is valid: its ticket was bought or transferred since. But a restore
+ * loses tickets whose codes still have a valid signature.
  * @param {Terms} terms @param {Listed | undefined} listed @param {Attempt} attempt
  */
-function whyInvalid({ revoked }, listed, { ticket, epoch = listed?.epoch }) {
-  if (epoch === undefined) return "unknown_ticket";
+function whyInvalid({ revoked, restored_at }, listed, { ticket, epoch = listed?.epoch, listedAt = 0 }) {
+  const restoredAt = Date.parse(restored_at ?? "");
+  const isLost = !listed && listedAt > restoredAt && orderedAt(ticket) < restoredAt;
+  if (epoch === undefined || isLost) return "unknown_ticket";
   const validFrom = revoked.find(([id]) => id === ticket)?.[1];
   if (validFrom === null || listed?.state === "void") return "void";
   const isOffered = listed?.state === "offered" && epoch === listed.epoch;

@@ -22,7 +22,8 @@ pub struct ClusterStatus {
     pub node: u64,
     /// The first of these that applies. `no_quorum`: fans can browse, but not book. `partial_quorum`: the events or accounts of some groups
     /// are unavailable. `disks_full`: too many nodes have no room for entries. `restoring`: payments are being checked after a restore.
-    /// `no_payment_provider`: only free tickets can be booked. `operational`.
+    /// `standby`: a restored cluster waits for `boxoffice backup activate`. `no_payment_provider`: only free tickets can be booked.
+    /// `operational`.
     pub verdict: Named<Verdict>,
     /// The members that have joined and are not removed.
     pub nodes: Vec<NodeHealth>,
@@ -37,6 +38,7 @@ pub enum Verdict {
     NoQuorum,
     PartialQuorum,
     DisksFull,
+    Standby,
     Restoring,
     NoPaymentProvider,
     Operational,

@@ -136,6 +136,8 @@ pub struct GateView {
     pub event: Arc<Event>,
     /// Codes that no longer admit although their signature is valid, ordered by ticket.
     pub dead: Vec<DeadCode>,
+    /// A restore may have lost tickets that were ordered before this time.
+    pub restored_at: Option<Timestamp>,
 }
 
 /// Statistics of an event's gates.

@@ -208,8 +208,8 @@ static TABLE: &[Entry] = &[
         "The payment provider failed, or the cluster has none. The card is not the reason, and the seats stay held. Pay again later, \
          with a new Idempotency-Key. Operators find the cause with `boxoffice doctor`."),
     entry(Code::Restoring, "restoring", 503, "Sales paused after a restore", true,
-        "The cluster was restored from a backup and is checking recent payments with the payment provider. Reads work. Sales resume \
-         automatically. Nothing happened."),
+        "The cluster was restored from a backup. Reads work. Sales resume once an operator has activated it, and recent payments are \
+         checked. Nothing happened."),
     entry(Code::Upgrading, "upgrading", 503, "Cluster upgrade in progress", true,
         "Nothing happened. Some nodes still run a version that does not support this. Try again when all nodes run the new version."),
     entry(Code::OutcomeUnknown, "outcome_unknown", 504, "Outcome unknown", true,

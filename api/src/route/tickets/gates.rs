@@ -169,6 +169,9 @@ struct GateOut<'a> {
     keys: Vec<JwkOut>,
     /// `[ticket, first valid epoch]`, with null for a void ticket. Ordered by ticket.
     revoked: Vec<(Text<TicketId>, Option<u32>)>,
+    /// Present after a restore. If a ticket's id is older, and a newer door list lacks it, then the restore has lost it: refuse it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    restored_at: Option<Rfc3339>,
 }
 
 impl<'a> GateOut<'a> {
@@ -183,6 +186,7 @@ impl<'a> GateOut<'a> {
             issued: gate.issued,
             admitted: gate.admitted,
             keys: key_list(keys),
+            restored_at: gate.restored_at.map(Rfc3339),
             revoked: gate.dead.iter().map(|dead: &DeadCode| (Text(dead.ticket), dead.good_from)).collect(),
         }
     }

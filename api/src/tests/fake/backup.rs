@@ -2,11 +2,11 @@
 
 use async_trait::async_trait;
 use boxoffice_ledger::ids::BackupId;
-use boxoffice_ledger::model::backup::{BackupNote, Recovery};
+use boxoffice_ledger::model::backup::{BackupNote, Recovery, RecoveryState};
 use boxoffice_ledger::time::Timestamp;
 
 use super::Fake;
-use crate::backend::{BackendResult, BackupStatus, BackupView, Backups, Context, Failure, Read, RecoveryView, WriteContext, Written};
+use crate::backend::*;
 use crate::wire::{Rfc3339, Text};
 
 /// The requested backup.
@@ -39,7 +39,8 @@ pub fn status() -> BackupStatus {
             backup: BackupId(70),
             incarnation: 1_790_000_000,
             cut_at: Timestamp(5_000_000),
-            is_open: false,
+            lost_until: Timestamp(6_000_000),
+            state: RecoveryState::Reconciling,
             asked: 0,
             returned: 0,
         })),
@@ -65,5 +66,18 @@ impl Backups for Fake {
             BackupId(76) => self.read(cx, ended("")),
             _ => Err(Failure::NotFound("backup")),
         }
+    }
+}
+
+#[async_trait]
+impl Restores for Fake {
+    async fn lost_payments(&self, cx: Context, _: Option<&str>) -> BackendResult<Read<Page<LostPayment>>> {
+        self.enter("lost_payments")?;
+        self.read(cx, Page { items: Vec::new(), next: None })
+    }
+
+    async fn activate(&self, _: WriteContext, _: u64) -> BackendResult<Written<()>> {
+        self.enter("activate")?;
+        Ok(Written { value: (), revision: self.revision(), replayed: false })
     }
 }

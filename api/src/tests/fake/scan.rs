@@ -64,7 +64,7 @@ impl Gates for Fake {
             DeadCode { ticket: TicketId::of_order(self.order_id(), 0), good_from: Some(3) },
             DeadCode { ticket: TicketId::of_order(self.order_id(), 1), good_from: None },
         ];
-        self.read(cx, GateView { event, time_zone: "Europe/Oslo".into(), issued: 5, admitted: 3, dead })
+        self.read(cx, GateView { event, time_zone: "Europe/Oslo".into(), issued: 5, admitted: 3, dead, restored_at: None })
     }
 
     async fn scan_report(&self, cx: Context, _: Caller, event: EventId, _: usize, from: u32) -> BackendResult<Read<ScanReport>> {

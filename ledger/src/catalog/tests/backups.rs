@@ -8,7 +8,7 @@ use crate::catalog::CatalogLedger;
 use crate::command::CatalogCommand;
 use crate::ids::{BackupId, Request, RequestId};
 use crate::machine::Machine;
-use crate::model::backup::{BackupCommand, BackupNote, Recovery};
+use crate::model::backup::{BackupCommand, BackupNote, Recovery, RecoveryState};
 use crate::model::members::{Founder, MemberCommand};
 use crate::outcome::CatalogOutcome;
 use crate::testing::checks::{check_round_trips, restore};
@@ -32,7 +32,15 @@ fn note(backup: u128, failure: &str) -> CatalogCommand {
 }
 
 fn restored() -> CatalogCommand {
-    let recovery = Recovery { backup: BackupId(2), incarnation: 30, cut_at: Timestamp(6), is_open: false, asked: 0, returned: 0 };
+    let recovery = Recovery {
+        backup: BackupId(2),
+        incarnation: 30,
+        cut_at: Timestamp(6),
+        lost_until: Timestamp(7),
+        state: RecoveryState::Standby,
+        asked: 0,
+        returned: 0,
+    };
     CatalogCommand::BackupStatus(BackupCommand::Restored(recovery))
 }
 
@@ -105,11 +113,16 @@ fn after_a_restore_nothing_is_sold_until_payments_are_settled() {
     assert!(ledger.backup_status().is_open());
     apply(&mut ledger, &restored());
     assert_eq!((ledger.backup_status().is_open(), ledger.backup_status().asked, &ledger.backup_status().last), (false, None, &None));
+    let activate = |incarnation| audited::asked(CatalogCommand::BackupStatus(BackupCommand::Activate { incarnation }));
+    apply(&mut ledger, &reconciled(30));
+    assert!(matches!(apply(&mut ledger, &activate(29)), CatalogOutcome::Rejected(_)) && ledger.backup_status().is_standby());
+    apply(&mut ledger, &activate(30));
+    assert_eq!(apply(&mut ledger, &activate(30)), CatalogOutcome::Done);
     apply(&mut ledger, &reconciled(29));
     assert!(!ledger.backup_status().is_open(), "that was about another incarnation");
     apply(&mut ledger, &reconciled(30));
     let recovery = ledger.backup_status().recovery.unwrap();
-    assert_eq!((recovery.is_open, recovery.asked, recovery.returned), (true, 4, 1));
+    assert_eq!((recovery.state, recovery.asked, recovery.returned), (RecoveryState::Open, 4, 1));
 }
 
 #[test]

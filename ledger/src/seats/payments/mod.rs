@@ -3,5 +3,6 @@
 mod card_limits;
 pub mod pay;
 mod provider_reports;
+pub mod receipts;
 pub mod refund;
 pub mod refund_progress;

@@ -98,6 +98,7 @@ pub fn payment(intent: &Value, cluster: &str) -> Option<Result<ProviderPayment, 
             status,
             total,
             is_disputed: intent["latest_charge"]["disputed"] == true,
+            email: intent["metadata"]["email"].as_str().map(str::to_owned),
         })
     };
     Some(read())

@@ -14,6 +14,7 @@ use super::reading;
 use crate::payments::health::Requests;
 use crate::payments::pacer::Pacer;
 use crate::payments::{NoResponse, http};
+use crate::standby::Standby;
 
 /// The version of Stripe's API that the adapter uses.
 pub const API_VERSION: &str = "2024-06-20";
@@ -50,6 +51,7 @@ pub struct Wire {
     base_url: String,
     headers: HeaderMap,
     pacer: Arc<Pacer>,
+    pub standby: Standby,
     requests: Mutex<Requests>,
 }
 
@@ -65,7 +67,7 @@ impl Wire {
     ///
     /// # Errors
     /// When TLS cannot be set up, or the key is not a valid header value.
-    pub fn new(base_url: &str, key: &str, pacer: Arc<Pacer>) -> anyhow::Result<Self> {
+    pub fn new(base_url: &str, key: &str, pacer: Arc<Pacer>, standby: Standby) -> anyhow::Result<Self> {
         let mut secret =
             HeaderValue::try_from(format!("Bearer {key}")).context("the payment provider's key contains invalid characters")?;
         secret.set_sensitive(true);
@@ -76,7 +78,7 @@ impl Wire {
         ]);
         let base_url = base_url.trim_end_matches('/').to_owned();
         let http = http::client(std::slice::from_ref(&base_url)).context("cannot create an HTTP client for the payment provider")?;
-        Ok(Self { http, base_url, headers, pacer, requests: Mutex::default() })
+        Ok(Self { http, base_url, headers, pacer, standby, requests: Mutex::default() })
     }
 
     /// Reads an object; `None` if it does not exist.
@@ -102,8 +104,11 @@ impl Wire {
         Ok(Some(Page { objects, next }))
     }
 
-    /// `key` is the idempotency key.
+    /// `key` is the idempotency key. On standby, nothing is sent.
     pub async fn post(&self, path: &str, key: Option<&str>, form: &[(&str, &str)]) -> Result<ApiResponse, NoResponse> {
+        if self.standby.is_on() {
+            return Err(NoResponse);
+        }
         let request = self.http.post(format!("{}{path}", self.base_url)).body(encode(form));
         let request = match key {
             Some(key) => request.header("idempotency-key", key),

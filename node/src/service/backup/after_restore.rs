@@ -1,19 +1,30 @@
-//! Settles payments after a restore: asks the payment provider about each one that is open in the restored state, and about each one made
-//! after the cut. Payments that the restored state does not have are voided or refunded. Nothing is sold until this is complete.
+//! From a restore to open sales. On standby, operators see the payments whose orders are lost. Once they activate the cluster, it tells
+//! those buyers, voids or refunds their payments, and settles the ones that were open at the cut. Nothing is sold until this is complete.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use boxoffice_api::backend::{BackendResult, Context, Failure};
-use boxoffice_ledger::model::backup::Recovery;
+use async_trait::async_trait;
+use boxoffice_api::backend::{BackendResult, Context, Failure, LostPayment, Page, Read, Restores, WriteContext, Written};
+use boxoffice_api::wire::{Rfc3339, Text, money};
+use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_ledger::accounts::AccountLedger;
+use boxoffice_ledger::catalog::CatalogLedger;
+use boxoffice_ledger::command::{AccountCommand, CatalogCommand};
+use boxoffice_ledger::model::backup::{BackupCommand, LostOrder, Recovery};
 use boxoffice_ledger::model::orders::OpenAttempt;
-use futures::future::join_all;
+use boxoffice_ledger::outcome::CatalogOutcome;
+use boxoffice_ledger::states::AttemptState;
+use boxoffice_ledger::time::Timestamp;
+use futures::future::{join_all, try_join_all};
 use futures::{StreamExt, TryStreamExt, stream};
 
+use crate::new_id;
 use crate::payments::{NoResponse, ProviderPayment, ProviderStatus};
+use crate::service::catalog::events::bad_cursor;
 use crate::service::payments::provider_reports::RetryReason;
 use crate::service::payments::reconcile::StepOutcome;
-use crate::service::{Service, context_of_system, linearizable};
+use crate::service::{Service, audited, context_of_system, linearizable, refused};
 
 /// Concurrent calls to the provider, for each group.
 const CONCURRENCY: usize = 32;
@@ -35,8 +46,62 @@ pub struct Settled {
     pub returned: u64,
 }
 
+/// A payment for which the restored state has no tickets.
+struct Lost {
+    payment: ProviderPayment,
+    /// Whether its attempt began before the cut, and has failed since. The payment worker returns the money too.
+    has_failed: bool,
+}
+
+impl Lost {
+    /// What the provider still reserves or keeps, in minor units.
+    fn outstanding(&self) -> u64 {
+        match self.payment.status {
+            ProviderStatus::Authorized { amount } => amount,
+            ProviderStatus::Captured { amount, refunded } => amount.saturating_sub(refunded),
+            _ => 0,
+        }
+    }
+
+    fn view(self) -> LostPayment {
+        let (outstanding, ProviderPayment { origin, reference, total, email, .. }) = (self.outstanding(), self.payment);
+        LostPayment {
+            provider_id: reference,
+            order: Text(origin.order),
+            event: Text(origin.event),
+            ordered_at: Rfc3339(Timestamp(origin.order.made_at_ms().saturating_mul(1000))),
+            email,
+            total: money(total.amount, total.currency),
+            outstanding: money(outstanding, total.currency),
+        }
+    }
+}
+
+#[async_trait]
+impl Restores for Service {
+    async fn lost_payments(&self, cx: Context, cursor: Option<&str>) -> BackendResult<Read<Page<LostPayment>>> {
+        if cursor.is_some_and(|cursor| !cursor.starts_with("pi_")) {
+            return Err(bad_cursor());
+        }
+        let read = self.read(cx, &self.replicas.catalog, |catalog| catalog.backup_status().recovery).await?;
+        let Some(recovery) = read.value else { return Ok(read.map(|_| Page { items: Vec::new(), next: None })) };
+        let found = tokio::time::timeout_at(cx.deadline.into(), self.lost_on_page(&recovery, cursor)).await;
+        let Ok(Ok((_, Page { items, next }))) = found else { return Err(Failure::ProviderError) };
+        Ok(read.map(|_| Page { items: items.into_iter().map(Lost::view).collect(), next }))
+    }
+
+    async fn activate(&self, WriteContext { cx, caller, .. }: WriteContext, incarnation: u64) -> BackendResult<Written<()>> {
+        let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::BackupStatus(BackupCommand::Activate { incarnation })));
+        let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
+        match applied.outcome {
+            CatalogOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
+            _ => Ok(applied.written(())),
+        }
+    }
+}
+
 impl Service {
-    /// Fails while payments are being settled after a restore.
+    /// Fails after a restore, until the cluster is activated and its payments are settled.
     pub fn check_open(&self) -> BackendResult<()> {
         if self.backup.selling.0.load(Ordering::Relaxed) {
             return Ok(());
@@ -72,16 +137,19 @@ impl Service {
             }
             return Ok(Settled::default());
         }
-        let since_s = (recovery.cut_at.0 / 1_000_000).saturating_sub(CLOCKS_S);
-        let later = self.payments.created_since(since_s).await.map_err(|NoResponse| "the payment provider does not list its payments")?;
-        let mut settled = Settled { asked: asked + later.len() as u64, returned: 0 };
-        let ended: Vec<bool> = stream::iter(later.into_iter().map(|payment| self.return_if_unknown(payment)))
-            .buffer_unordered(CONCURRENCY)
-            .try_collect()
-            .await
-            .map_err(|NoResponse| "the payment provider does not respond to queries about payments after the restored time")?;
-        settled.returned = ended.into_iter().filter(|returned| *returned).count() as u64;
-        Ok(settled)
+        let (mut settled, mut after) = (Settled { asked, returned: 0 }, None);
+        loop {
+            let found = self.lost_on_page(recovery, after.as_deref()).await;
+            let (count, page) = found.map_err(|NoResponse| "the payment provider does not list its payments")?;
+            settled.asked += count as u64;
+            settled.returned += page.items.iter().filter(|lost| lost.outstanding() > 0).count() as u64;
+            let returns = stream::iter(page.items.into_iter().map(|lost| self.return_money(lost))).buffer_unordered(CONCURRENCY);
+            returns.try_collect::<()>().await.map_err(|NoResponse| "the payments of lost orders cannot be returned")?;
+            after = page.next;
+            if after.is_none() {
+                return Ok(settled);
+            }
+        }
     }
 
     pub async fn reconcile_open(&self, attempts: Vec<OpenAttempt>) -> Result<(), NoResponse> {
@@ -90,26 +158,41 @@ impl Service {
         attempts.buffer_unordered(CONCURRENCY).try_collect().await
     }
 
-    /// Voids or refunds a payment, if the restored state does not have it. Returns whether there was any money to return.
-    async fn return_if_unknown(&self, payment: ProviderPayment) -> Result<bool, NoResponse> {
-        let ProviderPayment { origin, reference, status, total, .. } = payment;
-        match self.known_attempt(origin).await {
-            Ok(None) => {}
-            // The payment worker handles a known payment. An event was settled before it was archived.
-            Ok(Some(_)) | Err(RetryReason::FileLost) => return Ok(false),
+    /// Reads a page of the payments since shortly before the cut. Returns their number, and those that are lost.
+    async fn lost_on_page(&self, recovery: &Recovery, after: Option<&str>) -> Result<(usize, Page<Lost>), NoResponse> {
+        let listed = self.payments.list((recovery.cut_at.0 / 1_000_000).saturating_sub(CLOCKS_S), after).await?;
+        let all = try_join_all(listed.payments.into_iter().map(|payment| self.if_lost(payment))).await?;
+        Ok((all.len(), Page { items: all.into_iter().flatten().collect(), next: listed.next }))
+    }
+
+    async fn if_lost(&self, payment: ProviderPayment) -> Result<Option<Lost>, NoResponse> {
+        let is_captured = matches!(payment.status, ProviderStatus::Captured { .. });
+        let has_failed = match self.known_attempt(payment.origin).await {
+            Ok(None) if !matches!(payment.status, ProviderStatus::Declined { .. }) => false,
+            Ok(Some(known)) if is_captured && matches!(known.attempt.state, AttemptState::Failed | AttemptState::Voided) => true,
+            // An event was settled before it was archived.
+            Ok(_) | Err(RetryReason::FileLost) => return Ok(None),
             Err(_) => return Err(NoResponse),
+        };
+        Ok(Some(Lost { payment, has_failed }))
+    }
+
+    /// Queues the e-mail first: once the money is back, a repeat could not tell this buyer from one who asked for a refund.
+    async fn return_money(&self, lost: Lost) -> Result<(), NoResponse> {
+        let (amount, ProviderPayment { origin, reference, status, total, email, .. }) = (lost.outstanding(), lost.payment);
+        if let Some(email) = email.filter(|_| amount > 0 || lost.has_failed) {
+            let order = LostOrder { id: origin.order, event: origin.event, total: total.amount, currency: total.currency };
+            let (group, request) = (self.user_slot_group(new_id::slot_of_email(&email)), new_id::request(b"lost order", order.id.0, &[]));
+            let command = AccountCommand::OrderLost { request, email, order };
+            self.write::<AccountLedger>(context_of_system(), group, &command).await.map_err(|_| NoResponse)?;
         }
-        match status {
-            ProviderStatus::Cancelled | ProviderStatus::Declined { .. } => return Ok(false),
-            ProviderStatus::Captured { amount, refunded } if refunded >= amount => return Ok(false),
-            _ => {}
+        if amount == 0 && matches!(status, ProviderStatus::Cancelled | ProviderStatus::Captured { .. }) {
+            return Ok(());
         }
         if !self.end_at_provider(origin, &reference, total.currency).await? {
             return Err(NoResponse);
         }
-        let (attempt, order, amount) = (origin.attempt, origin.order, total.amount);
-        let how = if matches!(status, ProviderStatus::Captured { .. }) { "refunded" } else { "voided" };
-        tracing::warn!(%attempt, %order, reference, amount, how, "refunded a payment made after the backup");
-        Ok(true)
+        tracing::warn!(attempt = %origin.attempt, order = %origin.order, reference, amount, "returned the payment of a lost order");
+        Ok(())
     }
 }

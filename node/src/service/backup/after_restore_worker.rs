@@ -1,4 +1,4 @@
-//! After a restore: settles payments on the leader of the catalog, then opens sales. Stops when sales are open.
+//! Once a restored cluster is activated: settles payments on the leader of the catalog, then opens sales. Stops when sales are open.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -6,7 +6,7 @@ use std::time::Duration;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::CatalogCommand;
-use boxoffice_ledger::model::backup::BackupCommand;
+use boxoffice_ledger::model::backup::{BackupCommand, RecoveryState};
 
 use crate::service::Service;
 use crate::service::workers::{PAUSE, leads_catalog, write};
@@ -15,6 +15,7 @@ use crate::service::workers::{PAUSE, leads_catalog, write};
 const RETRY: Duration = Duration::from_secs(5);
 
 pub async fn run(service: Arc<Service>) {
+    let mut is_logged = false;
     loop {
         tokio::time::sleep(PAUSE).await;
         let recovery = {
@@ -23,15 +24,21 @@ pub async fn run(service: Arc<Service>) {
             if catalog.at().0 == 0 {
                 continue;
             }
-            match catalog.backup_status().recovery.filter(|recovery| !recovery.is_open) {
+            match catalog.backup_status().recovery.filter(|recovery| recovery.state != RecoveryState::Open) {
                 Some(recovery) => recovery,
                 None => return,
             }
         };
+        if recovery.state == RecoveryState::Standby {
+            if !std::mem::replace(&mut is_logged, true) {
+                tracing::warn!(backup = %recovery.backup, "restored cluster on standby until `boxoffice backup activate`");
+            }
+            continue;
+        }
         if !leads_catalog(&service) {
             continue;
         }
-        tracing::warn!(backup = %recovery.backup, "cluster restored from a backup, sales closed until payments are reconciled");
+        tracing::warn!(backup = %recovery.backup, "restored cluster activated, sales closed until payments are reconciled");
         match service.settle_after_restore(&recovery).await {
             Ok(settled) => {
                 let command =

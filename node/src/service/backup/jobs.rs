@@ -43,6 +43,9 @@ impl Backups for Service {
     async fn request_backup(&self, write: WriteContext) -> BackendResult<Written<BackupId>> {
         let WriteContext { cx, caller, request } = write;
         check_role(caller, Role::Operator)?;
+        if self.replicas.catalog.read().backup_status().is_standby() {
+            return Err(Failure::Restoring);
+        }
         let command = CatalogCommand::BackupStatus(BackupCommand::Ask { request, backup: self.next_backup_id() });
         let command = CatalogCommand::Audited(audited(cx, caller, command));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;

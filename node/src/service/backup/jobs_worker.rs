@@ -72,6 +72,10 @@ struct ArchiveFiles {
 
 pub async fn run(service: Arc<Service>) {
     warn_of_local_disk(&service);
+    let standby = service.replicas.standby();
+    while standby.is_on() {
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
     tokio::join!(watch_dir(&service), lead(Arc::clone(&service)));
 }
 

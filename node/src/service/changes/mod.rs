@@ -7,15 +7,17 @@ pub mod webhooks_worker;
 use std::sync::Arc;
 
 use crate::changes::webhooks::{Secrets, WebhookSender};
+use crate::standby::Standby;
 
 pub struct State {
     /// Sign the calls of webhooks.
     secrets: Secrets,
     sender: Arc<WebhookSender>,
+    standby: Standby,
 }
 
 impl State {
-    pub fn new(secret: &[u8; 32], sender: Arc<WebhookSender>) -> Self {
-        Self { secrets: Secrets::new(secret), sender }
+    pub fn new(secret: &[u8; 32], sender: Arc<WebhookSender>, standby: Standby) -> Self {
+        Self { secrets: Secrets::new(secret), sender, standby }
     }
 }

@@ -140,6 +140,9 @@ impl WebhookAdmin for Service {
 impl Service {
     /// Sends a message to a webhook, signed with its current secrets.
     pub(super) async fn call_webhook(&self, webhook: &Webhook, id: &str, body: Vec<u8>) -> Sent {
+        if self.changes.standby.is_on() {
+            return Sent { status: 0, error: "not sent: the cluster is on standby after a restore".into() };
+        }
         let now = self.clock();
         let at_s = now.as_millis() / 1000;
         let signature = sign(&self.changes.secrets.current(webhook, now), id, at_s, &body);

@@ -50,7 +50,8 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
         tokio::time::sleep(ROUND_PAUSE).await;
         news.borrow_and_update();
         pumps.retain(|_, pump| !pump.is_finished());
-        if !leads(&service, group) {
+        // Calls that the standby refuses would count against the webhook.
+        if !leads(&service, group) || service.changes.standby.is_on() {
             ahead.lock().clear();
             continue;
         }

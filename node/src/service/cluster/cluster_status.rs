@@ -60,6 +60,7 @@ impl Service {
             0 => Verdict::NoQuorum,
             with_quorum if with_quorum < groups.len() => Verdict::PartialQuorum,
             _ if self.raft.status().groups.iter().any(|group| !group.has_room) => Verdict::DisksFull,
+            _ if self.replicas.catalog.read().backup_status().is_standby() => Verdict::Standby,
             _ if self.check_open().is_err() => Verdict::Restoring,
             _ if !self.payments.takes_payments() => Verdict::NoPaymentProvider,
             _ => Verdict::Operational,

@@ -14,10 +14,12 @@ use boxoffice_cluster_config::file::Config;
 use tokio::sync::mpsc::Sender;
 
 use crate::mail::{Email, MailStats, Mailer, SendError};
+use crate::standby::Standby;
 use links::LinkRequest;
 
 pub struct State {
     mailer: Arc<dyn Mailer>,
+    standby: Standby,
     stats: MailStats,
     /// E-mails about changes that a group may send per minute.
     emails_per_minute: u32,
@@ -27,13 +29,16 @@ pub struct State {
 }
 
 impl State {
-    pub fn new(config: &Config, mailer: Arc<dyn Mailer>, links: Sender<LinkRequest>) -> Self {
+    pub fn new(config: &Config, mailer: Arc<dyn Mailer>, links: Sender<LinkRequest>, standby: Standby) -> Self {
         let (emails_per_minute, base_url) = (config.mail.emails_per_minute, config.public_url_base());
-        Self { mailer, stats: MailStats::default(), emails_per_minute, base_url, links }
+        Self { mailer, standby, stats: MailStats::default(), emails_per_minute, base_url, links }
     }
 
     /// Every e-mail of this node leaves here. See [`Mailer::send`].
     pub async fn send(&self, email: Email) -> Result<(), SendError> {
+        if self.standby.is_on() {
+            return Err(SendError::Unavailable("the cluster is on standby after a restore".into()));
+        }
         self.mailer.send(email).await
     }
 

@@ -45,6 +45,9 @@ impl Service {
     }
 
     async fn render(&self, group: GroupId, notice: &Notice) -> BackendResult<Option<Email>> {
+        if let (NoticeKind::OrderLost(order), Some(to)) = (&notice.news, &notice.to) {
+            return Ok(Some(notices::order_lost(to.clone(), order, self.event_view(order.event).as_ref(), self.mail.base_url())));
+        }
         let account = self.account_ledger(group)?.read().user(notice.user).cloned();
         // Guests of the box office may have no address.
         let Some(account) = account.filter(|account| !account.email.is_empty()) else { return Ok(None) };

@@ -19,7 +19,7 @@ use tokio::sync::Semaphore;
 
 use crate::payments::health::EventStats;
 use crate::payments::pacer::Pacer;
-use crate::payments::{NoResponse, PaymentProvider, ProviderPayment};
+use crate::payments::{NoResponse, PaymentProvider, Payments};
 
 pub struct State {
     provider: Arc<dyn PaymentProvider>,
@@ -49,16 +49,8 @@ impl State {
         &self.pacer
     }
 
-    /// This cluster's payments that the provider has created since this Unix time.
-    pub async fn created_since(&self, since_s: u64) -> Result<Vec<ProviderPayment>, NoResponse> {
-        let (mut found, mut after) = (Vec::new(), None);
-        loop {
-            let page = self.provider.list(since_s, after.as_deref()).await?;
-            found.extend(page.payments);
-            after = page.next;
-            if after.is_none() {
-                return Ok(found);
-            }
-        }
+    /// See [`PaymentProvider::list`]. Without a provider, the list is empty.
+    pub async fn list(&self, since_s: u64, after: Option<&str>) -> Result<Payments, NoResponse> {
+        if self.takes_payments() { self.provider.list(since_s, after).await } else { Ok(Payments::default()) }
     }
 }

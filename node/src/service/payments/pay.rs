@@ -21,7 +21,7 @@ use boxoffice_raft::crash_point;
 
 use super::orders::progress;
 use crate::new_id;
-use crate::payments::{Charge, NoResponse, Origin, ProviderAttempt};
+use crate::payments::{NoResponse, Origin, ProviderAttempt};
 use crate::service::booking::hold::check_same_slot;
 use crate::service::catalog::events::invalid;
 use crate::service::{Applied, Service, refused};
@@ -49,11 +49,6 @@ impl ActivePayment {
 
     fn unknown(&self, revision: Revision) -> Written<Payment> {
         self.pending(Some(Progress::new(AttemptState::Unknown, None, None)), revision)
-    }
-
-    fn charge(&self, method: String, begun_ms: u64, event_name: String) -> Charge {
-        let total = Money { amount: self.info.total, currency: self.info.currency };
-        Charge { origin: self.origin, total, method, begun_s: begun_ms / 1000, event_name }
     }
 
     /// The response to an attempt that failed with this code. Only the buyer's own failures are declines.
@@ -98,7 +93,8 @@ impl Payments for Service {
                 if replayed {
                     return Box::pin(self.resume_payment(begun)).await;
                 }
-                let charge = begun.charge(method, self.clock().as_millis(), self.name_for_charge(event));
+                let total = Money { amount: begun.info.total, currency: begun.info.currency };
+                let charge = Box::pin(self.charge(begun.origin, caller.user, total, method, self.clock())).await;
                 Box::pin(self.authorize(begun, self.payments.provider.authorize(&charge))).await
             }
             SeatOutcome::Rejected(rejection) => refused(rejection, revision, replayed),
@@ -215,7 +211,7 @@ impl Service {
         let result = self.payment_result(&begun, begun.revision).await?;
         let open = self.seats(event)?.read().open_attempt(event, order, attempt);
         let Some(open) = open.filter(|open| open.attempt.state == AttemptState::Created) else { return Ok(result) };
-        let charge = begun.charge(open.attempt.method.to_string(), open.attempt.started_at.as_millis(), self.name_for_charge(event));
+        let charge = self.charge_of(&open).await;
         self.authorize(begun, self.find_or_authorize(&charge)).await
     }
 

@@ -43,7 +43,7 @@ impl From<NoResponse> for RetryReason {
 /// An attempt in the ledger.
 pub struct Known {
     order: Order,
-    attempt: Attempt,
+    pub attempt: Attempt,
     currency: Currency,
     /// The steady time of its group.
     now: Steady,

@@ -4,19 +4,26 @@
 //! An attempt is cancelled at the provider only after the ledger has decided to (`must_cancel`). From then on the ledger refuses to confirm
 //! it, so the two cannot end in different states.
 
+use std::time::{Duration, Instant};
+
+use boxoffice_api::backend::Context;
 use boxoffice_cluster_config::request_tag::LOG_TARGET;
 use boxoffice_ledger::command::{PaymentCommand, SeatCommand};
-use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::ids::{EventId, UserId};
 use boxoffice_ledger::limits::PAYMENT_URL_BYTES_MAX;
 use boxoffice_ledger::model::orders::{OpenAttempt, failure};
 use boxoffice_ledger::money::Money;
 use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::AttemptState;
+use boxoffice_ledger::time::Timestamp;
 use boxoffice_raft::crash_point;
 
 use crate::payments::{Charge, NoResponse, Origin, ProviderAttempt, ProviderStatus};
-use crate::service::{Service, context_of_system};
+use crate::service::{Service, context_of_system, linearizable};
+
+/// How long a payment waits for the address of its buyer.
+const ACCOUNT_TIME: Duration = Duration::from_millis(500);
 
 /// The result of a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, minicbor::Encode, minicbor::Decode)]
@@ -107,7 +114,7 @@ impl Service {
     async fn poll_provider(&self, open: &OpenAttempt) -> Result<Option<SeatCommand>, NoResponse> {
         let known = &open.attempt;
         let seen = match &*known.reference {
-            "" => self.find_or_authorize(&charge_of(open, self.name_for_charge(open.event))).await?,
+            "" => self.find_or_authorize(&self.charge_of(open).await).await?,
             reference => {
                 self.payments.provider.payment(reference).await?.map(|payment| (payment.status, payment.reference)).ok_or(NoResponse)?
             }
@@ -119,9 +126,27 @@ impl Service {
         Ok((!is_known).then_some(command))
     }
 
-    /// The name of an event in this node's catalog, or nothing: a payment does not wait for the catalog.
-    pub(super) fn name_for_charge(&self, event: EventId) -> String {
-        self.replicas.catalog.read().event(event).map(|event| event.name.clone()).unwrap_or_default()
+    /// Describes an attempt for the provider. A payment does not wait for the catalog, and only briefly for the buyer's account.
+    pub(super) async fn charge(&self, origin: Origin, buyer: UserId, total: Money, method: String, started_at: Timestamp) -> Charge {
+        let event_name = self.replicas.catalog.read().event(origin.event).map(|event| event.name.clone()).unwrap_or_default();
+        let email = if self.payments.provider.stores_email() { self.email_of(buyer).await } else { None };
+        Charge { origin, total, method, begun_s: started_at.as_millis() / 1000, event_name, email }
+    }
+
+    pub(super) async fn charge_of(&self, open: &OpenAttempt) -> Charge {
+        let total = Money { amount: open.total, currency: open.currency };
+        self.charge(origin_of(open), open.user, total, open.attempt.method.to_string(), open.attempt.started_at).await
+    }
+
+    async fn email_of(&self, user: UserId) -> Option<String> {
+        let local = Context { deadline: Instant::now() + ACCOUNT_TIME, ..context_of_system() };
+        // This replica may not have a new guest yet.
+        for cx in [local, linearizable(local)] {
+            if let Some(contact) = self.ask_user(cx, user).people(vec![user]).await.ok()?.value.pop() {
+                return Some(contact.email).filter(|email| !email.is_empty());
+            }
+        }
+        None
     }
 
     /// Authorizes an attempt that the provider may have already.
@@ -158,16 +183,6 @@ impl Service {
 
 fn origin_of(open: &OpenAttempt) -> Origin {
     Origin { event: open.event, order: open.order, attempt: open.attempt.id }
-}
-
-fn charge_of(open: &OpenAttempt, event_name: String) -> Charge {
-    Charge {
-        origin: origin_of(open),
-        total: Money { amount: open.total, currency: open.currency },
-        method: open.attempt.method.to_string(),
-        begun_s: open.attempt.started_at.as_millis() / 1000,
-        event_name,
-    }
 }
 
 /// The code of a declined or cancelled payment.

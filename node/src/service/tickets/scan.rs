@@ -121,7 +121,15 @@ impl Gates for Service {
         let (EventView { event, venue, .. }, _) = self.door_event(cx, caller, event, Gate::allows_scanner).await?;
         let time_zone = venue.time_zone.clone();
         let sale = self.frozen_sale(cx, event.id).await?;
-        Ok(sale.map(|sale| GateView { event, time_zone, issued: sale.totals().sold, admitted: sale.admitted(), dead: sale.dead_codes() }))
+        let restored_at = self.replicas.catalog.read().backup_status().recovery.map(|recovery| recovery.lost_until);
+        Ok(sale.map(|sale| GateView {
+            event,
+            restored_at,
+            time_zone,
+            issued: sale.totals().sold,
+            admitted: sale.admitted(),
+            dead: sale.dead_codes(),
+        }))
     }
 
     async fn scan_report(&self, cx: Context, caller: Caller, event: EventId, limit: usize, from: u32) -> BackendResult<Read<ScanReport>> {

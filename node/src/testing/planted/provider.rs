@@ -35,6 +35,10 @@ impl PaymentProvider for PlantedProvider {
         self.0.takes_payments()
     }
 
+    fn stores_email(&self) -> bool {
+        self.0.stores_email()
+    }
+
     async fn card(&self, method: &str) -> Result<Option<String>, NoResponse> {
         self.0.card(method).await
     }

@@ -137,6 +137,7 @@ c-verdict-operational = Buchungen funktionieren
 c-verdict-no_quorum = Kein Quorum: Fans können stöbern, aber nicht buchen
 c-verdict-partial_quorum = Einige Veranstaltungen oder Konten sind nicht erreichbar
 c-verdict-disks_full = Die Platten sind voll: Schaffe Platz, um wieder zu verkaufen
+c-verdict-standby = Wiederhergestellt, wartet auf die Aktivierung
 c-verdict-restoring = Zahlungen werden nach einer Wiederherstellung geprüft
 c-verdict-no_payment_provider = Kein Zahlungsanbieter: Online gibt es nur kostenlose Tickets
 c-nodes-down = { $down ->

@@ -1,0 +1,82 @@
+//! `boxoffice backup activate`: shows what a restore has lost, and ends the standby of the restored cluster.
+
+use std::collections::BTreeMap;
+use std::process::ExitCode;
+
+use anyhow::Context;
+use boxoffice_api::client::Client;
+use clap::Args;
+use serde_json::{Value, json};
+
+use crate::connection::Connection;
+use crate::terminal::output::{Output, cell, money, table};
+use crate::terminal::write::Consent;
+
+#[derive(Args)]
+pub struct ActivateArgs {
+    #[command(flatten)]
+    connection: Connection,
+    #[command(flatten)]
+    consent: Consent,
+    /// How to print the lost payments.
+    #[arg(short, long, value_enum, default_value_t = Output::Table)]
+    output: Output,
+}
+
+/// Prints the lost payments. If the cluster is on standby, activates it after a confirmation.
+///
+/// # Errors
+/// When the cluster was not restored, or it or its payment provider does not respond.
+pub async fn run(args: ActivateArgs) -> anyhow::Result<ExitCode> {
+    let client = args.connection.client()?;
+    let recovery = client.get("/backup?consistency=linearizable").await?["recovery"].take();
+    let incarnation = recovery["incarnation"].as_u64().context("this cluster was not restored from a backup: check --endpoint")?;
+    let lost = lost_payments(&client).await?;
+    match args.output {
+        Output::Table if lost.is_empty() => println!("No payment was lost."),
+        Output::Table => {
+            let head = ["ordered_at", "order", "event", "email", "total", "outstanding"];
+            print!("{}", table(&head, &lost.iter().map(|payment| head.map(|name| cell(&payment[name])).into()).collect::<Vec<_>>()));
+        }
+        output => output.print_json(&lost.as_slice().into()),
+    }
+    if recovery["state"] != "standby" {
+        eprintln!("this cluster is active already");
+        return Ok(ExitCode::SUCCESS);
+    }
+    // An incarnation is the Unix time of its restore.
+    let ordered_s = |payment: &Value| Some(payment["ordered_at"].as_str()?.parse::<jiff::Timestamp>().ok()?.as_second().unsigned_abs());
+    if lost.iter().any(|payment| ordered_s(payment) > Some(incarnation)) {
+        eprintln!("warning: another cluster has sold tickets since this restore. If it still runs, do not activate this one");
+    }
+    if args.consent.confirm(&format!("activate the cluster as of {}, and {}", cell(&recovery["cut_at"]), refunds(&lost)))? {
+        client.post("/restore/activate", &json!({"incarnation": incarnation}), &format!("activate-{incarnation}")).await?;
+        eprintln!("activated. Sales open when the payments are settled: see `boxoffice backup schedule`");
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+async fn lost_payments(client: &Client) -> anyhow::Result<Vec<Value>> {
+    let (mut all, mut query) = (Vec::new(), String::new());
+    loop {
+        let page = client.get(&format!("/restore/payment{query}")).await?;
+        all.extend(page["data"].as_array().into_iter().flatten().cloned());
+        let Some(cursor) = page["next_cursor"].as_str() else { return Ok(all) };
+        query = format!("?cursor={cursor}");
+    }
+}
+
+/// The number of refunds, and their sum in each currency.
+fn refunds(lost: &[Value]) -> String {
+    let (mut count, mut sums) = (0, BTreeMap::<&str, u64>::new());
+    for due in lost.iter().map(|payment| &payment["outstanding"]).filter(|due| due["amount"] != 0) {
+        count += 1;
+        *sums.entry(due["currency"].as_str().unwrap_or_default()).or_default() += due["amount"].as_u64().unwrap_or(0);
+    }
+    let sums = sums.iter().map(|(currency, sum)| money(*sum, currency)).collect::<Vec<_>>().join(" and ");
+    match count {
+        0 => "refund nothing".into(),
+        1 => format!("refund 1 payment of {sums}"),
+        _ => format!("refund {count} payments of {sums} in all"),
+    }
+}

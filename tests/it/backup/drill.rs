@@ -1,0 +1,132 @@
+//! A restore harms nobody: not as a drill beside the live cluster, not when it goes back too far, and not when it is repeated.
+
+use boxoffice_tests::mail_server::MailServer;
+use boxoffice_tests::people;
+use boxoffice_tests::receiver::Receiver;
+
+use super::*;
+
+/// A guest's purchase.
+struct Sale {
+    email: String,
+    receipt: u64,
+    code: Value,
+}
+
+/// The live cluster, and the world around it.
+struct House {
+    live: Cluster,
+    backups: tempfile::TempDir,
+    mail: MailServer,
+    receiver: Receiver,
+    event: String,
+}
+
+impl House {
+    async fn open() -> Self {
+        let (backups, mail) = (tempfile::tempdir().expect("a folder"), MailServer::start(0).await.expect("a mail server"));
+        let backup = Backup { dir: Some(backups.path().to_owned()), ship_interval_s: 1, ..Backup::default() };
+        let live =
+            Cluster::start(Options { nodes: 1, backup, smtp: Some(mail.url().to_owned()), ..Options::default() }).expect("it starts");
+        let (staff, receiver) = (live.client(1, Role::Coordinator), Receiver::start(200).await.expect("a receiver"));
+        let terms =
+            Terms { more: json!({"starts_at": at_second(1800), "entry": {"doors_before_s": 3600}}), ..Terms::free(8).priced(2_500) };
+        let event = shop::put_on_sale(&staff, &terms).await;
+        let _ = staff.post("/webhook", &json!({"url": receiver.url(), "types": ["ticket.void"]})).await.expect(201);
+        shipped(&live).await;
+        Self { live, backups, mail, receiver, event }
+    }
+
+    /// Returns when the money is captured, and the e-mail has arrived.
+    async fn sell(&self, cluster: &Cluster, name: &str, seat: u32) -> Sale {
+        let email = people::new_email(name);
+        let guest = people::guest(&cluster.anonymous_client(1), &email).await;
+        let receipt = shop::buy(&guest, &self.event, seat).await["receipt"].as_u64().expect("a number");
+        let sale = Sale { email, receipt, code: shop::tickets(&guest).await.0[0]["code"].take() };
+        self.await_mail(&sale, "Your tickets").await;
+        let is_captured = async || self.live.provider().ledger().await.iter().all(|line| line["captured"] == 2_500).then_some(());
+        shop::eventually("the capture", TIMEOUT, is_captured).await;
+        sale
+    }
+
+    async fn await_mail(&self, sale: &Sale, words: &str) {
+        let fits = |message: &String| message.contains(&format!("To: {}", sale.email)) && message.contains(words);
+        shop::eventually(words, TIMEOUT, async || self.mail.messages().iter().any(fits).then_some(())).await;
+    }
+
+    /// Restores and starts a cluster with the settings of the live one.
+    fn restore(&self, options: &[&str]) -> Cluster {
+        let (copy, Config { mail, backup, .. }) = (other(1, &self.live), config_of(&self.live, 1));
+        write_config(&copy.config(1), &Config { mail, backup, ..config_of(&copy, 1) });
+        json_of(&[&["restore", "--config", &configs(&copy), "--into", &configs(&copy)], options].concat());
+        copy.spawn(1).and_then(|()| copy.wait_ready()).expect("it starts");
+        copy
+    }
+
+    /// The provider's books, and the numbers of e-mails, webhook calls and clusters with backups.
+    async fn effects(&self) -> (Vec<Value>, [usize; 3]) {
+        let clusters = std::fs::read_dir(self.backups.path()).expect("it is there").count();
+        (self.live.provider().ledger().await, [self.mail.messages().len(), self.receiver.requests().len(), clusters])
+    }
+
+    async fn admits(&self, cluster: &Cluster, sale: &Sale) -> bool {
+        let scan = json!({"code": sale.code, "gate": "North", "nonce": format!("nonce-{:08}", sale.receipt), "event": self.event});
+        let gate = cluster.client(1, Role::Admin);
+        let reply = gate.send(gate.request("POST", "/scan").json(&scan)).await.expect("a response");
+        assert!(reply.status < 300 || reply.body["code"] == "ticket_refused", "{}", reply.text);
+        reply.status < 300
+    }
+
+    /// Gives a copy every reason to reach the outside: a lost payment, and a cancelled event with its refunds, e-mails and webhooks.
+    async fn rehearse(&self, cut: &str, kept: &Sale, lost: &Sale) {
+        let before = self.effects().await;
+        let copy = self.restore(&["--until", cut]);
+        assert!(self.admits(&copy, kept).await);
+        let _ = shop::hold(&copy.client(1, Role::Customer), &self.event, &[7]).await.problem(503, "restoring");
+        let admin = copy.client(1, Role::Admin);
+        let _ = admin.post(&format!("/event/{}/cancel", self.event), &json!({"reason": "a drill"})).await.expect(200);
+        let has_tried = async || copy.log(1).contains("the cluster is on standby after a restore").then_some(());
+        shop::eventually("an attempt to mail the refund", TIMEOUT, has_tried).await;
+        for command in [&["cluster", "status"][..], &["doctor"]] {
+            assert!(String::from_utf8_lossy(&copy.command(command).stdout).contains("backup activate"), "{command:?}");
+        }
+        let unconfirmed = copy.command(&["backup", "activate"]);
+        let said = String::from_utf8_lossy(&unconfirmed.stdout) + String::from_utf8_lossy(&unconfirmed.stderr);
+        assert!(!unconfirmed.status.success() && said.contains(&lost.email) && said.contains("refund 1 payment of 25.00"), "{said}");
+        assert_eq!(self.effects().await, before);
+    }
+}
+
+#[tokio::test]
+#[ignore = "campaign"]
+async fn every_buyer_ends_with_a_valid_ticket_or_with_her_money_and_an_e_mail() {
+    let house = House::open().await;
+    let ada = house.sell(&house.live, "ada", 0).await;
+    let cut = shipped(&house.live).await;
+    let bea = house.sell(&house.live, "bea", 1).await;
+    shipped(&house.live).await;
+    house.rehearse(&cut, &ada, &bea).await;
+
+    let live_id = house.live.client(1, Role::Operator).get("/status").await.expect(200)["cluster_id"].take();
+    house.live.kill(1);
+    let early = house.restore(&["--until", &cut]);
+    activated(&early, &[1]).await;
+    house.await_mail(&bea, "no longer valid").await;
+    let cat = house.sell(&early, "cat", 1).await;
+    drop(early);
+
+    let last = house.restore(&["--cluster-id", live_id.as_str().expect("an id")]);
+    activated(&last, &[1]).await;
+    house.await_mail(&cat, "no longer valid").await;
+    house.await_mail(&bea, "Your refund").await;
+    let dot = house.sell(&last, "dot", 1).await;
+    let sales = [ada, bea, cat, dot];
+    assert!(sales.is_sorted_by(|before, after| before.receipt < after.receipt), "no number is used twice");
+    for ((sale, payment), is_valid) in sales.iter().zip(house.live.provider().ledger().await).zip([true, false, false, true]) {
+        assert_eq!((house.admits(&last, sale).await, &payment["refunded"]), (is_valid, &json!(if is_valid { 0 } else { 2_500 })));
+    }
+    shop::eventually("a webhook of the active cluster", TIMEOUT, async || house.receiver.accepted().pop()).await;
+    for what in ["ledger", "payments"] {
+        last.json(&["check", what, "-o", "json"]).expect("it is clean");
+    }
+}
