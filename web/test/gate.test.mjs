@@ -234,7 +234,8 @@ test("a door list from after a restore refuses the tickets that it has lost", ()
   // The time in this id is 2016-07-30T23:54:10.259Z.
   const ticket = "tkt_01arz3ndektsv4rrffq69g5fav";
   const reason = (restored_at, read, known) =>
-    decide({ ...TERMS, restored_at }, known, undefined, { ticket, epoch: 0, direction: "in", at: Date.now(), listedAt: Date.parse(read) }).reason;
+    decide({ ...TERMS, restored_at }, known, undefined, { ticket, epoch: 0, direction: "in", at: Date.now(), listedAt: Date.parse(read) })
+      .reason;
   assert.equal(reason("2016-07-30T23:54:11Z", "2016-08-01"), "unknown_ticket");
   assert.equal(reason("2016-07-30T23:54:11Z", "2016-08-01", listed(1)), undefined);
   assert.equal(reason("2016-07-30T23:54:11Z", "2016-07-01"), undefined, "the list is too old to tell");

@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
+import { ApiError } from "../src/shared/api.js";
 import { byEvent, fetchTickets, mayTransfer, refundOf, storedTickets, storeTickets } from "../src/shop/tickets/wallet.js";
 import { Store } from "./store.mjs";
 
@@ -35,6 +36,16 @@ test("a complete list replaces the stored one, page by page", async () => {
   const { tickets, isComplete } = await fetchTickets(api, [ticket("gone")]);
   assert.deepEqual([ids(tickets), isComplete], [["a", "b"], true]);
   assert.match(api.paths[1], /cursor=x$/);
+});
+
+test("without a quorum, the node's copy adds tickets, but replaces none that is newer", async () => {
+  const version = (id, epoch) => ticket(id, undefined, { epoch });
+  const get = async (path) => {
+    if (!path.includes("consistency=local")) throw new ApiError("", { status: 503, code: "no_quorum" });
+    return { data: [version("a", 1), version("b", 1), version("c", 2)] };
+  };
+  const { tickets, isStale } = await fetchTickets({ get }, [version("b", 2), version("c", 1), version("d", 1)]);
+  assert.deepEqual([tickets.map(({ id, epoch }) => id + epoch).sort(), isStale], [["a1", "b2", "c2", "d1"], true]);
 });
 
 test("a list with gaps removes no ticket from the device", async () => {

@@ -7,6 +7,7 @@ use boxoffice_ledger::command::Role;
 use boxoffice_tests::check;
 use boxoffice_tests::cluster::{Cluster, Options};
 use boxoffice_tests::http::TIMEOUT;
+use boxoffice_tests::people;
 use boxoffice_tests::process::Signal;
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::json;
@@ -67,6 +68,22 @@ async fn without_a_majority_reads_continue_and_bookings_are_refused() {
     cluster.spawn(2).expect("the node starts again");
     let _ =
         shop::post_until_definite(&somebody, &[cluster.url(1)], &format!("/event/{event}/hold"), &json!({"seats": [2]})).await.expect(201);
+}
+
+#[tokio::test]
+async fn a_fan_whose_access_token_has_expired_gets_her_ticket_without_a_majority() {
+    let cluster = own_cluster();
+    let (event, visitor) = (shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(1)).await, cluster.anonymous_client(1));
+    let used = people::log_in(&visitor, &people::register(&visitor, "ada").await.email, people::PASSWORD).await.expect(201);
+    let session = people::refresh(&visitor, &used).await.body;
+    let ada = people::as_person(&visitor, &session);
+    shop::buy(&ada, &event, 0).await;
+    let code = shop::tickets(&ada).await.0[0]["code"].take();
+    [2, 3].into_iter().for_each(|node| cluster.kill(node));
+    let ada = people::as_person(&visitor, &people::refresh(&visitor, &session).await.body);
+    assert!(code.is_string() && ada.get("/user/ticket?consistency=local").await.expect(200)["data"][0]["code"] == code);
+    let again = visitor.request("POST", "/session/refresh").json(&json!({"refresh_token": used["refresh_token"]}));
+    assert!(visitor.send_once(again).await.expect("a response").is_undecided(), "only the current token works");
 }
 
 #[tokio::test]

@@ -150,7 +150,14 @@ export class Scanner {
     if (pass && pass.event !== line.event) return { reason: "wrong_event" };
     const direction = line.kind === "out" ? "out" : "in";
     const listedAt = this.readAt.list && this.readAt.list + this.api.clockAhead;
-    const after = decide(terms, this.tickets.get(ticket), this.useOf(ticket), { ticket, epoch: pass?.epoch, direction, at, gate, listedAt });
+    const after = decide(terms, this.tickets.get(ticket), this.useOf(ticket), {
+      ticket,
+      epoch: pass?.epoch,
+      direction,
+      at,
+      gate,
+      listedAt,
+    });
     if ("reason" in after) return after;
     const made = { ...line, after, place: this.detailsOf(ticket).place };
     return this.log.add(made).then(

@@ -80,9 +80,9 @@ function Own({ user, offer, params, query }) {
 }
 
 /** @param {{wallet: Wallet}} props */
-function Status({ wallet: { tickets, error, reload, isComplete, worksOffline } }) {
+function Status({ wallet: { tickets, error, reload, isComplete, isStale, worksOffline } }) {
   if (error && !tickets?.length) return html`<${Failure} error=${error} retry=${reload} />`;
-  const trouble = error ? (navigator.onLine ? "not-updated" : "offline") : !isComplete && "maybe-missing";
+  const trouble = error || isStale ? (navigator.onLine ? "not-updated" : "offline") : !isComplete && "maybe-missing";
   return html`<p role="status" class=${trouble ? "notice" : "soft"}>${trouble ? t(trouble) : worksOffline && t("works-offline")}</p>`;
 }
 

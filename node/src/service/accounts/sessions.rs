@@ -61,7 +61,10 @@ impl Service {
         let refresh_token = self.credentials.next(named, token);
         let (old, new) = (self.credentials.hash(token), self.credentials.hash(&refresh_token));
         let command = AccountCommand::Session { user, command: SessionCommand::Rotate { session, old, new } };
-        let applied = self.write_account(cx, user, &command).await?;
+        let applied = match self.write_account(cx, user, &command).await {
+            Err(failure @ Failure::NoQuorum(_)) => return self.continue_session(cx, user, session, token).await.ok_or(failure),
+            written => written?,
+        };
         match applied.outcome {
             AccountOutcome::Done => {}
             AccountOutcome::SessionEnded => {
@@ -75,6 +78,13 @@ impl Service {
         let fresh = Context { freshness: Freshness::AtLeast(applied.revision), ..cx };
         let account = self.account(fresh, user).await?.value;
         Ok(OpenedSession { account, session, refresh_token, device: None })
+    }
+
+    /// Without a quorum, a refresh token that a replica knows as the current one stays so. Its owner may be waiting at the door.
+    async fn continue_session(&self, cx: Context, user: UserId, session: SessionId, token: &str) -> Option<OpenedSession> {
+        let account = self.ask_user(Context { freshness: Freshness::Local, ..cx }, user).account(user).await.ok()?.value.0?;
+        let is_current = account.erasure.is_none() && account.session(session, self.clock())?.token == self.credentials.hash(token);
+        is_current.then(|| OpenedSession { account: account_view(&account), session, refresh_token: token.to_owned(), device: None })
     }
 
     /// The account and session of a refresh token; `None` if it is not from this cluster.

@@ -18,7 +18,7 @@ const PATIENCE = 60_000;
  * @param {string} user
  */
 export function useTickets(user) {
-  /** @type {{tickets: Ticket[] | undefined, isComplete: boolean, isStored: boolean, isFresh?: boolean, error?: unknown}} */
+  /** @type {{tickets: Ticket[] | undefined, isComplete: boolean, isStored: boolean, isFresh?: boolean, isStale?: boolean, error?: unknown}} */
   const first = { tickets: storedTickets(localStorage, user), isComplete: true, isStored: true };
   const [state, setState] = useState(first);
   const [awaited, setAwaited] = useState(/** @type {{isDone: (tickets: Ticket[]) => boolean, until: number} | null} */ (null));
@@ -28,8 +28,8 @@ export function useTickets(user) {
     isLoading.current = true;
     try {
       await session.ready;
-      const { tickets, isComplete } = await fetchTickets(api, storedTickets(localStorage, user) ?? []);
-      if (session.user?.id === user) setState({ tickets, isComplete, isStored: storeTickets(localStorage, user, tickets), isFresh: true });
+      const read = await fetchTickets(api, storedTickets(localStorage, user) ?? []);
+      if (session.user?.id === user) setState({ ...read, isStored: storeTickets(localStorage, user, read.tickets), isFresh: true });
     } catch (error) {
       setState((last) => ({ ...last, error }));
     }
@@ -43,7 +43,7 @@ export function useTickets(user) {
   const { tickets = [] } = state;
   const isChanging =
     !state.isComplete || tickets.some(({ pending }) => pending) || (awaited && awaited.until > Date.now() && !awaited.isDone(tickets));
-  useInterval(() => void (document.hidden || reload()), isChanging && !state.error ? SOON : LATER);
+  useInterval(() => void (document.hidden || reload()), isChanging && !state.error && !state.isStale ? SOON : LATER);
 
   /** A change reaches the list a moment after it was made. @param {(tickets: Ticket[]) => boolean} isDone */
   const expect = (isDone) => {

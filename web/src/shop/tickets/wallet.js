@@ -1,5 +1,6 @@
 // The user's tickets on this device, so that they open without a network or a quorum. Does not use the DOM.
 
+import { ApiError } from "../../shared/api.js";
 import { isOver, isUndated } from "../../shared/format.js";
 
 /** @import { List, Schema } from "../../types.js" */
@@ -28,17 +29,37 @@ export function storeTickets(store, user, tickets) {
 
 /**
  * Reads all tickets. If a part of the cluster did not respond, the tickets that it would know stay as they were.
+ * Without a quorum, it reads the node's own copy, which `isStale`.
  * @param {import("../../shared/api.js").Api} api
  * @param {Ticket[]} known
- * @returns {Promise<{tickets: Ticket[], isComplete: boolean}>}
+ * @returns {Promise<{tickets: Ticket[], isComplete: boolean, isStale?: boolean}>}
  */
 export async function fetchTickets(api, known) {
+  try {
+    return await readTickets(api, known, "");
+  } catch (error) {
+    if (!(error instanceof ApiError) || error.code !== "no_quorum") throw error;
+    const { tickets } = await readTickets(api, [], "&consistency=local");
+    // The device may have read from a node that was further ahead.
+    const kept = known.filter(({ id, epoch }) => !tickets.some((ticket) => ticket.id === id && ticket.epoch > epoch));
+    return {
+      tickets: [...tickets.filter(({ id }) => !kept.some((ticket) => ticket.id === id)), ...kept],
+      isComplete: false,
+      isStale: true,
+    };
+  }
+}
+
+/** @param {import("../../shared/api.js").Api} api @param {Ticket[]} known @param {string} query further parameters */
+async function readTickets(api, known, query) {
   /** @type {Ticket[]} */
   const fresh = [];
   let [cursor, isComplete] = ["", true];
   do {
     /** @type {List<Ticket> & {complete?: boolean}} */
-    const page = await api.get(`/user/ticket?limit=100&expand=event${cursor && `&cursor=${encodeURIComponent(cursor)}`}`, { attempts: 2 });
+    const page = await api.get(`/user/ticket?limit=100&expand=event${query}${cursor && `&cursor=${encodeURIComponent(cursor)}`}`, {
+      attempts: 2,
+    });
     // A node that does not know an event yet sends only its id.
     const whole = page.data.filter(({ event }) => typeof event === "object");
     fresh.push(...whole);
