@@ -69,7 +69,7 @@ pub fn is_wanted(headers: &HeaderMap) -> bool {
     accepted.split([',', ';']).next().is_some_and(|first| first.trim().eq_ignore_ascii_case("text/csv"))
 }
 
-/// Streams all records that were found. If names cannot be loaded on the way, the response is aborted, so that it is not taken as complete.
+/// Streams all records that were found. After a failure on the way, the response is aborted, so that it is not taken as complete.
 pub fn response<I: Copy + Send + Sync + 'static>(app: App, cx: Context, found: Found<I>, table: &'static Table<I>) -> Response {
     let file = format!("attachment; filename=\"{}-{}.csv\"", table.name, found.event.event.id);
     let header = line(table.header.iter().copied());

@@ -11,6 +11,7 @@ use serde_json::Value;
 use tokio::time::timeout;
 
 use super::{FILES_ADVICE, FILES_FAIL, FILES_WARN, Finding, Verdict};
+use crate::cluster::coverage;
 use crate::cluster::top::sample::Sample;
 use crate::connection::Target;
 
@@ -71,6 +72,7 @@ pub async fn check_cluster(target: Target, payments_max: Option<u32>) -> anyhow:
     findings.extend(super::deliveries::check_deliveries(&samples));
     findings.extend(super::payments::check(&samples));
     findings.push(super::archive::check(&samples));
+    findings.extend(check_backups_go_on(&samples));
     findings.push(check_backup(timeout(TIMEOUT, first.get("/backup")).await.ok().and_then(Result::ok).as_ref()));
     if let Some(per_second) = payments_max {
         let events = timeout(TIMEOUT, first.get("/event?available=true&limit=100")).await;
@@ -224,6 +226,15 @@ fn check_versions(responses: &[&NodeResponses]) -> Finding {
     }
     let verdict = if versions.len() > 1 || level < supported { Verdict::Warn } else { Verdict::Ok };
     Finding::new(verdict, "version", "the cluster", detail, "upgrade the remaining nodes")
+}
+
+/// A backup has all groups, so one without a leader stops it. Only the catalog's leader knows of other failures.
+fn check_backups_go_on(samples: &[&Sample]) -> Option<Finding> {
+    let has_leader = |group| samples.iter().any(|sample| sample.value(&format!("group_has_leader{{group=\"{group}\"}}")) == Some(1.0));
+    let is_stopped = !coverage::counts(&samples.first()?.node).all().all(|group| has_leader(group.0));
+    let is_failing = samples.iter().any(|sample| sample.value("backup_is_failing") == Some(1.0));
+    let advice = "see BoxofficeBackupStopped in docs/operations.md";
+    (is_stopped || is_failing).then(|| Finding::new(Verdict::Fail, "backup", "the cluster", "new sales have no backup", advice))
 }
 
 fn check_backup(status: Option<&Value>) -> Finding {

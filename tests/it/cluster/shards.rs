@@ -74,6 +74,29 @@ async fn a_shard_that_is_down_fails_only_the_requests_that_need_it() {
     eventually("the end of the old key", TIMEOUT, async || (status(&operator, "/status").await == 401).then_some(())).await;
 }
 
+/// The catalog loses its quorum too.
+#[tokio::test]
+async fn doors_and_tills_work_while_another_shard_is_down() {
+    let cluster = Cluster::start(Options { nodes: 2, shards: 2, ..Options::default() }).expect("the cluster starts");
+    let staff = cluster.client(1, Role::Coordinator);
+    let new_event = async || Some(shop::put_on_sale(&staff, &Terms::free(12)).await).filter(|event| cluster.group_of_event(event) == 1);
+    let event = eventually("an event on node 1", TIMEOUT, new_event).await;
+    for (seat, group) in [(0, 3), (1, 4)] {
+        let new_fan = async || Some(fan(&cluster, 1).await).filter(|(_, id)| cluster.group_of_user(id) == group);
+        shop::buy(&eventually("an account in the group", TIMEOUT, new_fan).await.0, &event, seat).await;
+    }
+    cluster.kill(2);
+    let door = staff.get(&format!("/event/{event}/gate/ticket")).await.expect(200);
+    assert_eq!([&door["data"][0]["name"], &door["data"][1]["name"]], ["ada", "?"], "{door}");
+    for seat in 2..12 {
+        let hold = staff.post(&format!("/event/{event}/hold"), &json!({"seats": [seat], "in_person": true})).await.expect(201);
+        let _ = staff.post(&format!("/event/{event}/hold/{}/pay", shop::id(&hold)), &json!({"in_person": "cash"})).await.expect(200);
+    }
+    assert!(String::from_utf8_lossy(&cluster.command(&["doctor"]).stdout).contains("new sales have no backup"));
+    let _ = staff.post(&format!("/event/{event}/pause"), &json!({})).await.expect(200);
+    assert_eq!(staff.get(&format!("/event/{event}/order")).await.expect(200)["data"].as_array().map(Vec::len), Some(12));
+}
+
 /// The statuses of a session's reads at the other shards, right after it has ended.
 async fn statuses_after_log_out(cluster: &Cluster) -> Vec<u16> {
     let (ada, _) = fan(cluster, USERS).await;

@@ -91,7 +91,8 @@ pub trait Records: Send + Sync + 'static {
         event: EventId,
         query: RecordQuery<TicketId, TicketState>,
     ) -> BackendResult<Read<Found<TicketId>>>;
-    /// The names and addresses of accounts. The caller must have checked the right to see them.
+    /// The names and addresses of accounts. The caller must have checked the right to see them. The name is `?` if no replica of
+    /// the account responds.
     async fn people(&self, cx: Context, users: Vec<UserId>) -> BackendResult<People>;
     async fn report(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<(EventView, Report)>>;
     /// The waiting list, in its order.

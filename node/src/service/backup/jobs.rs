@@ -150,6 +150,11 @@ impl Service {
         let added = now.chain.is_some();
         vec![
             Metric::counter("backup_failures", "Full backups and rounds that failed on this node", now.failures),
+            Metric::gauge(
+                "backup_is_failing",
+                "1 if this node makes the backups, and its last round failed",
+                f64::from(u8::from(now.failure.is_some())),
+            ),
             Metric::gauge("backup_exists", "1 if a complete full backup exists", f64::from(u8::from(last.is_some()))),
             Metric::gauge("backup_duration_seconds", "Duration of this node's last full backup", now.took_ms as f64 / 1e3),
             known("backup_age_seconds", "Age of the last complete full backup", last.map(|last| since(last.started_at.0))),

@@ -39,7 +39,7 @@ impl Service {
         self.check_access_remains(cx).await?;
         let InPersonSale { tender, buyer: Person { name, email } } = sale;
         let seed = new_id::request(b"buyer", request.id.0, &request.fingerprint.to_le_bytes()).id.0;
-        let slot = if email.is_empty() { Slot::new(seed as u16) } else { new_id::slot_of_email(&email) };
+        let slot = if email.is_empty() { self.slot_in_own_shard(seed as u16) } else { new_id::slot_of_email(&email) };
         let buyer = UserId(new_id::in_slot(seed, slot));
         self.guest_write(cx, buyer, GuestCommand::Open { email, name }).await?;
         let (order, sale) =
@@ -51,5 +51,11 @@ impl Service {
             SeatOutcome::Rejected(rejection) => refused(rejection.clone(), applied.revision, applied.replayed),
             _ => Err(Failure::Unknown),
         }
+    }
+
+    /// The next slot whose accounts this node has, if there is one, so that an anonymous sale needs no other shard.
+    fn slot_in_own_shard(&self, from: u16) -> Slot {
+        let mut slots = (0..4096).map(|step| Slot::new(from.wrapping_add(step)));
+        slots.find(|slot| self.has_group(self.user_slot_group(*slot))).unwrap_or(Slot::new(from))
     }
 }

@@ -13,6 +13,7 @@ use boxoffice_api::backend::{
     TicketView, WriteContext, Written,
 };
 use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{Notice, NoticeKind};
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::CatalogCommand;
@@ -22,11 +23,12 @@ use boxoffice_ledger::model::tickets::TicketState;
 use boxoffice_ledger::outcome::{CatalogOutcome, Rejection};
 use boxoffice_ledger::seats::{EventSale, WaitlistView};
 use boxoffice_ledger::states::OrderState;
+use futures::future::join_all;
 
 use crate::new_id;
 use crate::process::blocking::blocking;
 use crate::service::shards::{by_group, mail_result};
-use crate::service::{Service, audited, refused};
+use crate::service::{Service, audited, refused, with_half_the_time};
 use matcher::Matcher;
 
 /// Scans that run at a time. More would take the cores from the sale.
@@ -34,6 +36,8 @@ pub const SCANS_MAX: usize = 2;
 
 /// Accounts per query.
 const PEOPLE_BATCH: usize = 8_192;
+/// Longer than an election takes.
+const CATALOG_AGE_MS_MAX: u64 = 3_000;
 
 #[async_trait]
 impl Records for Service {
@@ -45,7 +49,7 @@ impl Records for Service {
         query: RecordQuery<OrderId, OrderState>,
     ) -> BackendResult<Read<Found<OrderId>>> {
         let RecordQuery { text, state, after, limit } = query;
-        let event = self.managed_event(cx, caller, event).await?.value;
+        let event = self.event_of_records(cx, caller, event).await?;
         self.find_records(cx, event, text, limit, move |sale, matcher| {
             let fits = |order: &Order| {
                 after.is_none_or(|after| order.id < after)
@@ -64,23 +68,17 @@ impl Records for Service {
         event: EventId,
         query: RecordQuery<TicketId, TicketState>,
     ) -> BackendResult<Read<Found<TicketId>>> {
-        let event = self.managed_event(cx, caller, event).await?.value;
+        let event = self.event_of_records(cx, caller, event).await?;
         self.tickets_of_event(cx, event, query).await
     }
 
     async fn people(&self, cx: Context, users: Vec<UserId>) -> BackendResult<People> {
-        let mut people = People::with_capacity(users.len());
-        for (group, users) in by_group(users, |user| self.user_group(*user)) {
-            for batch in users.chunks(PEOPLE_BATCH) {
-                let known = self.ask(cx, group).people(batch.to_vec()).await?.value;
-                people.extend(known.into_iter().map(|contact| (contact.user, Person { name: contact.name, email: contact.email })));
-            }
-        }
-        Ok(people)
+        let groups = by_group(users, |user| self.user_group(*user));
+        Ok(join_all(groups.iter().map(|(group, users)| self.people_in(cx, *group, users))).await.into_iter().flatten().collect())
     }
 
     async fn report(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<(EventView, Report)>> {
-        let view = self.managed_event(cx, caller, event).await?.value;
+        let view = self.event_of_records(cx, caller, event).await?;
         let Read { value: sale, revision, age_ms } = self.frozen_sale(cx, event).await?;
         let value = self.scan_sale(cx, move || (view.clone(), report::of(&sale, &view))).await?;
         Ok(Read { value, revision, age_ms })
@@ -131,6 +129,32 @@ impl Records for Service {
 }
 
 impl Service {
+    /// Whether this node is out of touch with the catalog's quorum. A shard that is down can take that with it, while others go on selling.
+    pub fn is_catalog_stale(&self) -> bool {
+        self.groups.get(&CATALOG).is_none_or(|catalog| catalog.age_ms() > CATALOG_AGE_MS_MAX)
+    }
+
+    async fn event_of_records(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<EventView> {
+        let freshness = if self.is_catalog_stale() { Freshness::Local } else { cx.freshness };
+        Ok(self.managed_event(Context { freshness, ..cx }, caller, event).await?.value)
+    }
+
+    /// Doors and tills must not depend on the shards of all buyers. So this takes what any replica has, and else marks the names.
+    async fn people_in(&self, cx: Context, group: GroupId, users: &[UserId]) -> People {
+        let (mut people, cx) = (People::with_capacity(users.len()), with_half_the_time(cx));
+        for batch in users.chunks(PEOPLE_BATCH) {
+            let mut read = self.ask(with_half_the_time(cx), group).people(batch.to_vec()).await;
+            if read.is_err() {
+                read = self.ask(Context { freshness: Freshness::Local, ..cx }, group).people(batch.to_vec()).await;
+            }
+            match read {
+                Ok(known) => people.extend(known.value.into_iter().map(|one| (one.user, Person { name: one.name, email: one.email }))),
+                Err(_) => people.extend(batch.iter().map(|user| (*user, Person { name: "?".into(), email: String::new() }))),
+            }
+        }
+        people
+    }
+
     /// Runs a scan of a sale on a blocking thread, once fewer than [`SCANS_MAX`] others run.
     pub(super) async fn scan_sale<T: Send + 'static>(&self, cx: Context, scan: impl FnOnce() -> T + Send + 'static) -> BackendResult<T> {
         let waited = tokio::time::timeout_at(cx.deadline.into(), Arc::clone(&self.payments.sale_scans).acquire_owned()).await;
