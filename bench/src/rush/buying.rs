@@ -84,7 +84,8 @@ fn timeout(threshold: u64, speed: f64) -> Duration {
 }
 
 async fn visit(crowd: Rc<Crowd>, person: u32) -> anyhow::Result<()> {
-    sleep(NOTICE.div_f64(crowd.speed).max(NOTICE_MIN).mul_f64(crowd.rng.borrow_mut().f64())).await;
+    let share = crowd.rng.borrow_mut().f64();
+    sleep(NOTICE.div_f64(crowd.speed).max(NOTICE_MIN).mul_f64(share)).await;
     if is_tout(person) {
         return touts::visit(crowd, person).await;
     }
