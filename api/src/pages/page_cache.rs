@@ -1,5 +1,5 @@
 //! Popular pages of events: details, seat map and calendar entry. Each is rendered once for every version of the event and served from
-//! memory by `route::page`.
+//! memory by `page_response`.
 
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};

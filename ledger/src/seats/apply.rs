@@ -12,7 +12,7 @@ use super::transaction::Transaction;
 use super::validate::{self, malformed};
 use super::{SeatLedger, archive, hashes};
 use crate::codec::{self, CodecError};
-use crate::command::{SaleTerms, SeatCommand};
+use crate::command::{ArchiveCommand, SaleTerms, SeatCommand};
 use crate::digest::Digest;
 use crate::ids::{EventId, PlanHash, Slot};
 use crate::level::Level;
@@ -177,7 +177,7 @@ fn write_of(command: &SeatCommand, slot: Slot) -> Option<Write> {
         | SeatCommand::OutboxAck { .. }
         | SeatCommand::Pulse
         | SeatCommand::Raise(_)
-        | SeatCommand::Archive(_) => None,
+        | SeatCommand::Archive(ArchiveCommand::Archive { .. } | ArchiveCommand::Recall { .. } | ArchiveCommand::Fence) => None,
         #[cfg(debug_assertions)]
         SeatCommand::Next(_) => None,
     }

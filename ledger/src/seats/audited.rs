@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use super::SeatLedger;
 use crate::audit::{Audit, AuditAction};
-use crate::command::{Audited, PaymentCommand, QueueCommand, SeatCommand};
+use crate::command::{ArchiveCommand, Audited, PaymentCommand, QueueCommand, SeatCommand};
 use crate::ids::{EventId, text};
 use crate::model::change::Change;
 use crate::model::orders::{Tender, order_of};
@@ -80,7 +80,7 @@ fn audit_details(command: &SeatCommand, outcome: &SeatOutcome) -> Option<Details
         | SeatCommand::OutboxAck { .. }
         | SeatCommand::Pulse
         | SeatCommand::Raise(_)
-        | SeatCommand::Archive(_)
+        | SeatCommand::Archive(ArchiveCommand::Archive { .. } | ArchiveCommand::Recall { .. } | ArchiveCommand::Fence)
         | SeatCommand::Audited(_) => return None,
         #[cfg(debug_assertions)]
         SeatCommand::Next(_) => return None,

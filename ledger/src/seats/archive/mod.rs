@@ -17,11 +17,12 @@ use super::booking::lifecycle::not_found;
 use super::event::EventSale;
 use super::payments::pay::wrong;
 use super::validate::event_of;
-use crate::command::{ArchiveCommand, ArchiveFile, PaymentCommand, SaleSummary, SeatCommand};
+use crate::command::{ArchiveCommand, ArchiveFile, PaymentCommand, QueueCommand, SaleSummary, SeatCommand};
 use crate::digest::Digest;
 use crate::ids::{ArchiveId, EventId, OrderId};
 use crate::model::change::Change;
 use crate::model::orders::{Attempt, Order};
+use crate::model::promos::PromoAction;
 use crate::model::tickets::TicketAction;
 use crate::outcome::Rejection;
 use crate::states::{RefundState, SaleState};
@@ -60,7 +61,24 @@ pub(super) fn event_to_recall(command: &SeatCommand) -> Option<EventId> {
             | TicketAction::EraseReasons { .. } => false,
         },
         // The queue and the promo codes of a past event matter only to staff, whose commands are audited.
-        SeatCommand::Queue(_) | SeatCommand::Promo { .. } => false,
+        SeatCommand::Queue(
+            QueueCommand::Create { .. }
+            | QueueCommand::Join { .. }
+            | QueueCommand::Close { .. }
+            | QueueCommand::Draw { .. }
+            | QueueCommand::Enter { .. }
+            | QueueCommand::Admit { .. }
+            | QueueCommand::Control { .. }
+            | QueueCommand::Restored { .. }
+            | QueueCommand::JoinWaitlist { .. }
+            | QueueCommand::LeaveWaitlist { .. }
+            | QueueCommand::SalesEnd { .. }
+            | QueueCommand::Watch { .. }
+            | QueueCommand::Void { .. },
+        )
+        | SeatCommand::Promo { action: PromoAction::Create { .. } | PromoAction::Change { .. } | PromoAction::Allocate { .. }, .. } => {
+            false
+        }
         SeatCommand::PlanChunk(_)
         | SeatCommand::CreateEvent { .. }
         | SeatCommand::SetSale { .. }
@@ -80,7 +98,7 @@ pub(super) fn event_to_recall(command: &SeatCommand) -> Option<EventId> {
         | SeatCommand::OutboxAck { .. }
         | SeatCommand::Pulse
         | SeatCommand::Raise(_)
-        | SeatCommand::Archive(_) => false,
+        | SeatCommand::Archive(ArchiveCommand::Archive { .. } | ArchiveCommand::Recall { .. } | ArchiveCommand::Fence) => false,
         #[cfg(debug_assertions)]
         SeatCommand::Next(_) => false,
     };
