@@ -94,7 +94,10 @@ async fn doors_and_tills_work_while_another_shard_is_down() {
     }
     assert!(String::from_utf8_lossy(&cluster.command(&["doctor"]).stdout).contains("new sales have no backup"));
     let _ = staff.post(&format!("/event/{event}/pause"), &json!({})).await.expect(200);
-    assert_eq!(staff.get(&format!("/event/{event}/order")).await.expect(200)["data"].as_array().map(Vec::len), Some(12));
+    let orders = staff.get(&format!("/event/{event}/order")).await.expect(200)["data"].take();
+    assert_eq!(orders.as_array().map(Vec::len), Some(12));
+    let printed = staff.post(&format!("/order/{}/print", shop::id(&orders[0])), &json!({})).await.expect(200);
+    assert!(printed["data"][0]["code"].is_string(), "{printed}");
 }
 
 /// The statuses of a session's reads at the other shards, right after it has ended.

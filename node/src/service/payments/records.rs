@@ -98,9 +98,10 @@ impl Records for Service {
 
     async fn print_order(&self, write: WriteContext, order: OrderId) -> BackendResult<Vec<TicketView>> {
         let cx = Context { freshness: Freshness::Linearizable, ..write.cx };
-        let found = self.managed_order(cx, write.caller, order).await?;
+        let found = self.find_order(cx, order, None).await?.ok_or(Failure::NotFound("order"))?.value;
+        self.check_staff(self.for_catalog(cx), write.caller, found.event).await?;
         let sale = self.frozen_sale(cx, found.event).await?.value;
-        self.audit_export(write, found.event, &format!("printed {order}")).await?;
+        self.audit_or_log(write, found.event, &format!("printed {order}")).await?;
         let tickets = found.order.tickets().filter_map(|(id, _)| sale.ticket(id)).filter(|ticket| ticket.user == found.order.user);
         let views = self.ticket_views(cx, tickets.collect(), false).await;
         Ok(views.into_iter().map(|view| self.with_code(view)).filter(|view| view.code.is_some()).collect())
@@ -130,13 +131,17 @@ impl Records for Service {
 
 impl Service {
     /// Whether this node is out of touch with the catalog's quorum. A shard that is down can take that with it, while others go on selling.
-    pub fn is_catalog_stale(&self) -> bool {
+    fn is_catalog_stale(&self) -> bool {
         self.groups.get(&CATALOG).is_none_or(|catalog| catalog.age_ms() > CATALOG_AGE_MS_MAX)
     }
 
     async fn event_of_records(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<EventView> {
-        let freshness = if self.is_catalog_stale() { Freshness::Local } else { cx.freshness };
-        Ok(self.managed_event(Context { freshness, ..cx }, caller, event).await?.value)
+        Ok(self.managed_event(self.for_catalog(cx), caller, event).await?.value)
+    }
+
+    /// Reads this node's copy of the catalog if nothing fresher can be had.
+    fn for_catalog(&self, cx: Context) -> Context {
+        if self.is_catalog_stale() { Context { freshness: Freshness::Local, ..cx } } else { cx }
     }
 
     /// Doors and tills must not depend on the shards of all buyers. So this takes what any replica has, and else marks the names.
@@ -225,7 +230,18 @@ impl Service {
         if self.replicas.catalog.read().first_reply(request).is_some() {
             return Ok(());
         }
-        self.audit_export(WriteContext { cx, caller, request }, event, "door list").await.map(drop)
+        self.audit_or_log(WriteContext { cx, caller, request }, event, "door list").await
+    }
+
+    /// Doors and tills cannot wait for the catalog's quorum. Without it, the node's log stands in for the audit trail.
+    async fn audit_or_log(&self, write: WriteContext, event: EventId, what: &str) -> BackendResult<()> {
+        match self.audit_export(write, event, what).await {
+            Err(Failure::NoQuorum(_)) if self.is_catalog_stale() => {
+                tracing::warn!(user = %write.caller.user, %event, what, "export without an audit entry");
+                Ok(())
+            }
+            audited => audited.map(drop),
+        }
     }
 
     async fn audit_export(&self, write: WriteContext, event: EventId, what: &str) -> BackendResult<Written<()>> {

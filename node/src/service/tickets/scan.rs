@@ -160,12 +160,7 @@ impl Gates for Service {
     ) -> BackendResult<Read<Found<TicketId>>> {
         let (view, _) = self.door_event(cx, caller, event, Gate::allows_scanner).await?;
         self.check_doors_not_closed(cx, view.event.doors().1).await?;
-        match self.audit_door_list(cx, caller, event).await {
-            Err(Failure::NoQuorum(_)) if self.is_catalog_stale() => {
-                tracing::warn!(user = %caller.user, %event, "door list read without an audit entry")
-            }
-            audited => audited?,
-        }
+        self.audit_door_list(cx, caller, event).await?;
         self.tickets_of_event(cx, view, RecordQuery { text: None, state: None, after, limit }).await
     }
 
