@@ -38,7 +38,8 @@ export async function fetchTickets(api, known) {
   try {
     return await readTickets(api, known, "");
   } catch (error) {
-    if (!(error instanceof ApiError) || error.code !== "no_quorum") throw error;
+    if (!(error instanceof ApiError)) throw error;
+    if (error.code !== "no_quorum") return readTickets(api, known, "");
     const { tickets } = await readTickets(api, [], "&consistency=local");
     // The device may have read from a node that was further ahead.
     const kept = known.filter(({ id, epoch }) => !tickets.some((ticket) => ticket.id === id && ticket.epoch > epoch));
@@ -58,7 +59,7 @@ async function readTickets(api, known, query) {
   do {
     /** @type {List<Ticket> & {complete?: boolean}} */
     const page = await api.get(`/user/ticket?limit=100&expand=event${query}${cursor && `&cursor=${encodeURIComponent(cursor)}`}`, {
-      attempts: 2,
+      attempts: 1,
     });
     // A node that does not know an event yet sends only its id.
     const whole = page.data.filter(({ event }) => typeof event === "object");
