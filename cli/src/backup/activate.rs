@@ -31,7 +31,7 @@ pub async fn run(args: ActivateArgs) -> anyhow::Result<ExitCode> {
     let client = args.connection.client()?;
     let recovery = client.get("/backup?consistency=linearizable").await?["recovery"].take();
     let incarnation = recovery["incarnation"].as_u64().context("this cluster was not restored from a backup: check --endpoint")?;
-    let lost = lost_payments(&client).await?;
+    let lost = lost_payments(&client).await.context("the lost payments cannot be listed, so nothing was activated")?;
     match args.output {
         Output::Table if lost.is_empty() => println!("No payment was lost."),
         Output::Table => {
@@ -51,7 +51,7 @@ pub async fn run(args: ActivateArgs) -> anyhow::Result<ExitCode> {
     }
     if args.consent.confirm(&format!("activate the cluster as of {}, and {}", cell(&recovery["cut_at"]), refunds(&lost)))? {
         client.post("/restore/activate", &json!({"incarnation": incarnation}), &format!("activate-{incarnation}")).await?;
-        eprintln!("activated. Sales open when the payments are settled: see `boxoffice backup schedule`");
+        eprintln!("activated. The cluster will {}, and then open its sales: see `boxoffice backup schedule`", refunds(&lost));
     }
     Ok(ExitCode::SUCCESS)
 }

@@ -148,7 +148,7 @@ impl Stored {
             rounds.push(StoredRound { number, until_us: round.until_us, groups, bytes });
             previous = hash;
             if number.is_multiple_of(100) || number == head.round {
-                report(format!("round {number} of {}", head.round));
+                report(if self.head_damage.is_some() { format!("round {number}") } else { format!("round {number} of {}", head.round) });
             }
         }
         Ok(())

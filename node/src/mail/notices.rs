@@ -89,7 +89,8 @@ pub fn order_lost(to: String, order: &LostOrder, event: Option<&EventView>, shop
     let text = format!(
         "We lost your order in a technical failure, and are sorry. Its tickets are no longer valid, and will be refused at the door.\n\n\
          {}Order number: {}\n\n\
-         We are returning your payment of {}. It can take up to ten days to reach you.\n\nYou can buy new tickets here: {link}\n",
+         You get back what has not been refunded yet of your payment of {}. If it has not reached you in ten days, please contact us.\n\n\
+         You can buy new tickets here: {link}\n",
         event.map(facts).unwrap_or_default(),
         order.id,
         Money { amount: order.total, currency: order.currency }

@@ -115,6 +115,13 @@ async fn every_buyer_ends_with_a_valid_ticket_or_with_her_money_and_an_e_mail() 
     let cat = house.sell(&early, "cat", 1).await;
     drop(early);
 
+    // It cannot know whether the discarded cluster got to send its e-mails.
+    let again = house.restore(&["--cluster-id", live_id.as_str().expect("an id"), "--until", &cut]);
+    activated(&again, &[1]).await;
+    let told = || house.mail.messages().iter().filter(|text| text.contains(&bea.email) && text.contains("no longer valid")).count();
+    shop::eventually("a second e-mail", TIMEOUT, async || (told() >= 2).then_some(())).await;
+    drop(again);
+
     let last = house.restore(&["--cluster-id", live_id.as_str().expect("an id")]);
     activated(&last, &[1]).await;
     house.await_mail(&cat, "no longer valid").await;

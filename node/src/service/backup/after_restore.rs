@@ -47,16 +47,12 @@ pub struct Settled {
 }
 
 /// A payment for which the restored state has no tickets.
-struct Lost {
-    payment: ProviderPayment,
-    /// Whether its attempt began before the cut, and has failed since. The payment worker returns the money too.
-    has_failed: bool,
-}
+struct Lost(ProviderPayment);
 
 impl Lost {
     /// What the provider still reserves or keeps, in minor units.
     fn outstanding(&self) -> u64 {
-        match self.payment.status {
+        match self.0.status {
             ProviderStatus::Authorized { amount } => amount,
             ProviderStatus::Captured { amount, refunded } => amount.saturating_sub(refunded),
             _ => 0,
@@ -64,7 +60,7 @@ impl Lost {
     }
 
     fn view(self) -> LostPayment {
-        let (outstanding, ProviderPayment { origin, reference, total, email, .. }) = (self.outstanding(), self.payment);
+        let (outstanding, ProviderPayment { origin, reference, total, email, .. }) = (self.outstanding(), self.0);
         LostPayment {
             provider_id: reference,
             order: Text(origin.order),
@@ -167,20 +163,21 @@ impl Service {
 
     async fn if_lost(&self, payment: ProviderPayment) -> Result<Option<Lost>, NoResponse> {
         let is_captured = matches!(payment.status, ProviderStatus::Captured { .. });
-        let has_failed = match self.known_attempt(payment.origin).await {
-            Ok(None) if !matches!(payment.status, ProviderStatus::Declined { .. }) => false,
-            Ok(Some(known)) if is_captured && matches!(known.attempt.state, AttemptState::Failed | AttemptState::Voided) => true,
+        let is_lost = match self.known_attempt(payment.origin).await {
+            Ok(None) => !matches!(payment.status, ProviderStatus::Declined { .. }),
+            // It began before the cut, and has failed since. The payment worker returns the money too.
+            Ok(Some(known)) => is_captured && matches!(known.attempt.state, AttemptState::Failed | AttemptState::Voided),
             // An event was settled before it was archived.
-            Ok(_) | Err(RetryReason::FileLost) => return Ok(None),
+            Err(RetryReason::FileLost) => false,
             Err(_) => return Err(NoResponse),
         };
-        Ok(Some(Lost { payment, has_failed }))
+        Ok(is_lost.then_some(Lost(payment)))
     }
 
-    /// Queues the e-mail first: once the money is back, a repeat could not tell this buyer from one who asked for a refund.
+    /// Also mails a buyer who has her money back: an earlier restore may have been discarded between its refund and its e-mail.
     async fn return_money(&self, lost: Lost) -> Result<(), NoResponse> {
-        let (amount, ProviderPayment { origin, reference, status, total, email, .. }) = (lost.outstanding(), lost.payment);
-        if let Some(email) = email.filter(|_| amount > 0 || lost.has_failed) {
+        let (amount, ProviderPayment { origin, reference, status, total, email, .. }) = (lost.outstanding(), lost.0);
+        if let Some(email) = email.filter(|_| matches!(status, ProviderStatus::Authorized { .. } | ProviderStatus::Captured { .. })) {
             let order = LostOrder { id: origin.order, event: origin.event, total: total.amount, currency: total.currency };
             let (group, request) = (self.user_slot_group(new_id::slot_of_email(&email)), new_id::request(b"lost order", order.id.0, &[]));
             let command = AccountCommand::OrderLost { request, email, order };
