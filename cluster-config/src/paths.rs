@@ -7,11 +7,13 @@ use crate::file::Config;
 impl Config {
     /// Makes relative paths relative to `dir`, the directory of the configuration. The name of a file that is not there stays as it was
     /// written, so that error messages can tell it from a secret that was pasted in its place.
-    pub(crate) fn resolve_paths(&mut self, dir: &Path) {
-        for file in self.files_mut().into_iter().filter(|file| dir.join(file).exists()) {
+    /// The paths in `from_variables` stay relative to the working directory, like those of a command line.
+    pub(crate) fn resolve_paths(&mut self, dir: &Path, from_variables: &[PathBuf]) {
+        for file in self.files_mut().into_iter().filter(|file| !from_variables.contains(file) && dir.join(file).exists()) {
             *file = dir.join(&*file);
         }
-        for folder in [&mut self.backup.dir, &mut self.mail.dir, &mut self.media.dir].into_iter().flatten().chain([&mut self.data_dir]) {
+        let folders = [&mut self.backup.dir, &mut self.mail.dir, &mut self.media.dir].into_iter().flatten().chain([&mut self.data_dir]);
+        for folder in folders.filter(|folder| !from_variables.contains(folder)) {
             *folder = dir.join(&*folder);
         }
     }
@@ -49,7 +51,7 @@ mod tests {
         for written in ["one-node.toml", "/etc/nowhere/one-node.toml"] {
             let mut config = Config { data_dir: "data".into(), ..Config::parse(include_str!("../examples/three-nodes.toml")).unwrap() };
             config.files_mut().into_iter().for_each(|file| *file = written.into());
-            config.resolve_paths(&dir);
+            config.resolve_paths(&dir, &[]);
             assert_eq!((config.secret_file == there, &config.data_dir), (!written.starts_with('/'), &dir.join("data")));
             config.find_files_beside(&dir.join("three-nodes.toml"));
             assert!(config.files().iter().all(|(_, file)| *file == there), "{:?}", config.files());

@@ -102,7 +102,9 @@ impl Sources {
         for path in certificates.flat_map(|files| [&mut files.certificate, &mut files.key]).chain([&mut config.data_dir]) {
             *path = path.to_string_lossy().replace("{node}", &node).into();
         }
-        config.resolve_paths(Path::new(&self.file).parent().unwrap_or(Path::new("")));
+        let values = self.variables.values().flat_map(|value| value.split(','));
+        let from_variables: Vec<_> = values.map(|value| value.replace("{node}", &node).into()).collect();
+        config.resolve_paths(Path::new(&self.file).parent().unwrap_or(Path::new("")), &from_variables);
         Ok(config)
     }
 
