@@ -76,10 +76,8 @@ pub(super) fn event_to_recall(command: &SeatCommand) -> Option<EventId> {
             | QueueCommand::Watch { .. }
             | QueueCommand::Void { .. },
         )
-        | SeatCommand::Promo { action: PromoAction::Create { .. } | PromoAction::Change { .. } | PromoAction::Allocate { .. }, .. } => {
-            false
-        }
-        SeatCommand::PlanChunk(_)
+        | SeatCommand::Promo { action: PromoAction::Create { .. } | PromoAction::Change { .. } | PromoAction::Allocate { .. }, .. }
+        | SeatCommand::PlanChunk(_)
         | SeatCommand::CreateEvent { .. }
         | SeatCommand::SetSale { .. }
         | SeatCommand::Hold { .. }
