@@ -7,7 +7,7 @@ mod shards;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::fs::{self, File};
-use std::net::{Ipv4Addr, SocketAddr, TcpListener};
+use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -454,23 +454,7 @@ fn allocate_addresses(options: &Options, slots: u64) -> anyhow::Result<(Vec<[Soc
         let addresses = (1..=slots).map(|node| namespaces.addresses(node)).collect();
         return Ok((addresses, namespaces.provider(), Some(namespaces)));
     }
-    let ports = free_ports(2 * slots as usize + 1)?;
+    let ports = crate::ports::free_ports(2 * slots as usize + 1)?;
     let at = |place: u64| SocketAddr::from((Ipv4Addr::LOCALHOST, ports[place as usize]));
     Ok(((0..slots).map(|node| [at(2 * node), at(2 * node + 1)]).collect(), at(2 * slots), None))
-}
-
-/// Free ports below the range that the kernel uses for outgoing connections.
-fn free_ports(count: usize) -> anyhow::Result<Vec<u16>> {
-    let mut draw = crate::draw::Draw::of(u64::from(std::process::id()), "ports", Instant::now().elapsed().subsec_nanos().into());
-    let mut kept = Vec::new();
-    for _ in 0..10_000 {
-        let port = 10_000 + draw.below(22_000) as u16;
-        if let Ok(listener) = TcpListener::bind((Ipv4Addr::LOCALHOST, port)) {
-            kept.push((port, listener));
-        }
-        if kept.len() == count {
-            return Ok(kept.into_iter().map(|(port, _)| port).collect());
-        }
-    }
-    bail!("no {count} free ports")
 }

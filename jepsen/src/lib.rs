@@ -13,6 +13,7 @@ pub mod logs;
 pub mod namespaces;
 pub mod nemesis;
 pub mod net;
+pub mod ports;
 pub mod probes;
 pub mod provider;
 pub mod queue;
