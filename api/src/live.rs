@@ -4,11 +4,11 @@
 //! apply -> publish -> queue of a watched event -- every 100 ms --> one JSON text -> sockets, streams: as fast as each reads
 //!                     (no readers: one atomic load)                ring of deltas, current map
 //! ```
-//! With many readers, the interval between two deltas grows by [`INTERVAL_PER_READER`] for each, so that sending leaves processor time for
+//! With many readers, the interval between two deltas grows by `INTERVAL_PER_READER` for each, so that sending leaves processor time for
 //! bookings.
 //! After a quiet period, the first change is sent at once.
 //!
-//! A watched event has a [`Feed`]: its map at a revision. The feed loads the map from the backend once and then updates it with the
+//! A watched event has a `Feed`: its map at a revision. The feed loads the map from the backend once and then updates it with the
 //! published changes. Snapshots come from the feed too, so there is no gap between a snapshot and the deltas that follow.
 
 mod feed;

@@ -147,7 +147,7 @@ pub fn write(path: &Path, records: &[Record]) -> anyhow::Result<()> {
     Ok(file.flush()?)
 }
 
-/// Reads a history from a file of [`write`].
+/// Reads a history from a file of [`write()`].
 ///
 /// # Errors
 /// When the file cannot be read, or a line is not valid.
