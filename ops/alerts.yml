@@ -198,7 +198,7 @@ groups:
     annotations:
       summary: "the payment provider's webhooks fail or do not arrive"
   - alert: BoxofficeRefundFailed
-    expr: max(boxoffice_refunds_failed) > 0
+    expr: max(boxoffice_refunds_failed) > 0 or sum(increase(boxoffice_unsold_refunds_failed_total[3d])) > 0
     labels:
       severity: warn
     annotations:

@@ -209,7 +209,7 @@ pub struct RaftTuning {
     pub heartbeat_ms: u64,
     /// Shortest election timeout, in milliseconds. It starts at the end of the leader's lease.
     pub election_min_ms: u64,
-    /// Longest election timeout, and the length of the leader's lease after each heartbeat, in milliseconds. A failed leader is
+    /// Longest election timeout, and the length of the leader's lease after each heartbeat, in milliseconds. A silent leader is
     /// replaced within twice this time, unless votes are split.
     pub election_max_ms: u64,
     /// Entries after which a group takes a snapshot.

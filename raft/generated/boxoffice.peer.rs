@@ -211,6 +211,8 @@ pub struct Appended {
     pub matched: ::core::option::Option<LogId>,
     #[prost(message, optional, tag = "3")]
     pub higher: ::core::option::Option<Vote>,
+    #[prost(uint64, tag = "4")]
+    pub applied: u64,
 }
 /// Nested message and enum types in `Appended`.
 pub mod appended {
@@ -509,6 +511,8 @@ pub struct Pong {
     /// Whether the sender has lately used what all nodes share a rate for.
     #[prost(bool, tag = "22")]
     pub is_busy: bool,
+    #[prost(bool, tag = "23")]
+    pub has_slow_disk: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Setting {

@@ -1,10 +1,12 @@
 //! Interfaces to everything outside the process, so that a simulation can run a whole cluster in one thread under a seed.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use async_trait::async_trait;
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
+use tokio::sync::watch;
 
 use crate::disk::{Disk, RealDisk};
 use crate::log::{OnFatal, Spawn};
@@ -137,6 +139,9 @@ pub trait Peers: Send + Sync + 'static {
 
     /// Updates the addresses of the nodes. A transport without addresses ignores it.
     fn update_members(&self, _book: &AddressBook) {}
+
+    /// The peers that refuse connections, as a machine does whose process has died. A peer that is only silent need not be listed.
+    fn refusing(&self) -> watch::Receiver<BTreeSet<NodeId>>;
 }
 
 /// Handles the calls that a transport receives.

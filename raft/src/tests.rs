@@ -8,6 +8,7 @@ mod entries;
 mod faults;
 mod history;
 mod identity;
+mod leaders;
 mod levels;
 mod members;
 mod propose;

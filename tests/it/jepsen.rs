@@ -51,7 +51,7 @@ fn assert_good(outcome: &Outcome, plan: &Plan) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_good_cluster_passes_kills_and_partitions() {
     let _permit = permit(Load::Heavy);
-    let (_folder, plan) = plan(Workload::Seat, &[Fault::KillLeader, Fault::IsolateLeader], None);
+    let (_folder, plan) = plan(Workload::Seat, &[Fault::KillLeader, Fault::IsolateLeader, Fault::RefuseFollower], None);
     let outcome = run(&plan).await.expect("the run comes to its end");
     assert_good(&outcome, &plan);
     assert!(!outcome.faults.is_empty() && outcome.verdict.counts["operations on seats searched"] > 20, "{outcome:#?}");

@@ -25,7 +25,7 @@ impl Client {
     }
 
     /// Removes a node permanently.
-    pub async fn remove_member(&self, node: u64, key: &str) -> Result<(), ClientError> {
-        self.call(Method::DELETE, &format!("/cluster/member/{node}"), None, Some(key)).await.map(drop)
+    pub async fn remove_member(&self, node: u64, force: bool, key: &str) -> Result<(), ClientError> {
+        self.call(Method::DELETE, &format!("/cluster/member/{node}?force={force}"), None, Some(key)).await.map(drop)
     }
 }

@@ -23,6 +23,9 @@ pub struct RemoveArgs {
     /// The node's number.
     #[arg(value_parser = clap::value_parser!(u64).range(1..))]
     node: u64,
+    /// Remove it even if it has the last copy of images, join lists, archive files, or changes that a webhook waits for.
+    #[arg(long)]
+    force: bool,
     /// How long to wait until it is removed from all groups, in seconds.
     #[arg(long, value_name = "SECONDS", default_value_t = 600)]
     wait: u64,
@@ -50,7 +53,7 @@ pub async fn run(args: &RemoveArgs) -> anyhow::Result<ExitCode> {
             return Ok(ExitCode::SUCCESS);
         }
         let key = args.attempt.key();
-        definite_result(&key, client.remove_member(node, &key).await)?;
+        definite_result(&key, client.remove_member(node, args.force, &key).await)?;
     }
     // The removed node no longer learns about changes of its groups, so the others are asked.
     let client = client_without(args, &client, &now).await?;

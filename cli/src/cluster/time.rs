@@ -37,6 +37,9 @@ pub async fn reset(args: &ResetArgs) -> anyhow::Result<ExitCode> {
     let groups = reset["data"].as_array().cloned().unwrap_or_default();
     print(args.output, &groups);
     eprintln!("{} groups were ahead and have been reset", groups.len());
+    if !groups.is_empty() {
+        eprintln!("check when the queues of coming sales close: one that the wrong clocks moved can be set back now");
+    }
     Ok(ExitCode::SUCCESS)
 }
 

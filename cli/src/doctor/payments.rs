@@ -54,6 +54,10 @@ pub fn check(samples: &[&Sample]) -> Vec<Finding> {
     let (failed, disputed) = (total("refunds_failed"), total("disputes_open"));
     let advice = "the buyers lack their money. The organisers have an e-mail; `GET /event/{id}/sale` lists the orders";
     findings.push(Finding::new(Verdict::above(failed, 0.0, 0.0), "refunds", ALL, format!("{failed} orders with a failed refund"), advice));
+    if sum("unsold_refunds_failed_total") > 0.0 {
+        let advice = "`boxoffice check payments` names it: pay the buyer in another way";
+        findings.push(Finding::new(Verdict::Warn, "refunds", ALL, "a payment without tickets could not be refunded", advice));
+    }
     let advice = "respond in the provider's dashboard before the deadline";
     findings.push(Finding::new(Verdict::above(disputed, 0.0, f64::INFINITY), "disputes", ALL, format!("{disputed} open"), advice));
     let [ok, forged, failed] =

@@ -81,7 +81,7 @@ pub struct Record {
     pub threshold: u64,
     /// Whether the cluster was restored from a backup. Then people may still join early.
     pub is_restored: bool,
-    /// Whether clocks that were ahead announced the last close. It is then hours away, and may not move back.
+    /// Whether clocks that were ahead announced the last close. It is then hours away, until staff put it right.
     pub closes_late: bool,
     /// The join list of each node.
     pub lists: Vec<(u64, Vec<u128>)>,
@@ -104,8 +104,8 @@ pub struct Entry {
 /// A violated guarantee: its name, what happened, and the operations that show it.
 pub type Violation = (&'static str, String, Vec<u64>);
 
-/// Checks the operations on all queues.
-pub fn check(ops: &[Op]) -> Verdict {
+/// Checks the operations on all queues. Only a run that `had_wrong_clocks` may end with a close from the future.
+pub fn check(ops: &[Op], had_wrong_clocks: bool) -> Verdict {
     let (mut verdict, mut queues, mut recorded) = (Verdict::default(), BTreeMap::<u64, QueueObservations>::new(), BTreeSet::new());
     for op in ops.iter().filter(|op| ["join", "enter", "queue", "record"].contains(&op.f.as_str())) {
         let event = op.asked["event"].as_u64().unwrap_or(0);
@@ -114,7 +114,8 @@ pub fn check(ops: &[Op]) -> Verdict {
         }
     }
     let (mut entered, mut is_any_open) = (0, queues.is_empty());
-    for (event, seen) in &queues {
+    for (event, seen) in &mut queues {
+        seen.record.closes_late &= had_wrong_clocks;
         if !recorded.contains(event) {
             verdict.unknown.push(format!("the record of queue {event} was not read at the end"));
             continue;

@@ -47,6 +47,8 @@ pub enum Fault {
     Bridge,
     /// A node receives connections, but cannot open any.
     OneWay,
+    /// Refuse the connections of one follower to the leader, as if the leader had died.
+    RefuseFollower,
     /// Separate the leader from all other nodes.
     IsolateLeader,
     /// Separate and reconnect a node several times a second.
@@ -192,7 +194,9 @@ impl Fault {
             _ if grows && !self.combines_with_growth() => no("it cannot be combined with grow"),
             Self::Bridge if cluster.size() < 5 => no("it needs five nodes"),
             Self::ClientCut if !cluster.network.reaches_clients() => no("it needs network namespaces (--net namespaces)"),
-            Self::SlowLinks if cluster.network.reaches_clients() => no("it needs the links of the harness (--net links)"),
+            Self::SlowLinks | Self::RefuseFollower if cluster.network.reaches_clients() => {
+                no("it needs the links of the harness (--net links)")
+            }
             Self::CrashPoint if !cluster.can_crash() => no("it needs --binary target/campaign/boxoffice_under_test: see docs/faults.md"),
             _ => None,
         }
@@ -272,7 +276,8 @@ impl Nemesis<'_> {
     }
 
     async fn victim(&mut self, fault: Fault) -> u64 {
-        let leads = matches!(fault, Fault::KillLeader | Fault::PauseLeader | Fault::IsolateLeader | Fault::PowerCut);
+        let leads =
+            matches!(fault, Fault::KillLeader | Fault::PauseLeader | Fault::IsolateLeader | Fault::RefuseFollower | Fault::PowerCut);
         let group = if self.grows && self.draw.chance(50) { CATALOG } else { self.group };
         let leader = if leads { self.cluster.leader(group).await } else { None };
         let mut living = self.surviving_members();
@@ -288,6 +293,7 @@ impl Nemesis<'_> {
             Fault::Halves | Fault::Ring | Fault::Bridge | Fault::OneWay | Fault::IsolateLeader | Fault::ClientCut => {
                 self.partition(fault, victim).await
             }
+            Fault::RefuseFollower => self.refuse_follower(victim).await,
             Fault::Flapping => self.flap(victim).await,
             Fault::SlowLinks => self.degrade_links(Link { delay_ms: 20, jitter_ms: 80, ..Link::default() }).await,
             Fault::LossyLinks => self.degrade_links(Link { reset_permille: 20, ..Link::default() }).await,

@@ -54,6 +54,17 @@ impl Nemesis<'_> {
         }
     }
 
+    pub(super) async fn refuse_follower(&mut self, leader: u64) -> anyhow::Result<(bool, String)> {
+        let before = self.cluster.network.affected_count();
+        let mut others: Vec<u64> = self.surviving_members().into_iter().filter(|node| *node != leader).collect();
+        self.draw.shuffle(&mut others);
+        let Some(&follower) = others.first() else { return Ok((false, "there is no follower".into())) };
+        self.cluster.network.set(follower, leader, Link { reset_permille: 1000, ..Link::default() });
+        self.rest().await;
+        self.cluster.network.heal();
+        Ok((self.cluster.network.affected_count() > before, format!("node {leader} refuses node {follower}")))
+    }
+
     pub(super) async fn flap(&mut self, victim: u64) -> anyhow::Result<(bool, String)> {
         let before = self.cluster.network.affected_count();
         let until = tokio::time::Instant::now() + self.lasts;

@@ -121,7 +121,7 @@ impl Workload {
             Self::Ticket => check::tickets::check(&ops),
             Self::Search => check::catalog::check(&ops),
             Self::Live => check::live::check(records),
-            Self::Queue => check::queue::check(&ops),
+            Self::Queue => check::queue::check(&ops, records.iter().any(|record| record.f == "start wrong-clocks")),
         });
         // Other workloads read the registry only after the fault `grow`.
         if self == Self::Membership || ops.iter().any(|op| op.f == "members") {

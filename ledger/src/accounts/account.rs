@@ -8,7 +8,7 @@ use super::Erasure;
 use crate::command::{Role, Scopes};
 use crate::ids::SecretHash;
 use crate::ids::{KeyId, SessionId, UserId};
-use crate::time::Timestamp;
+use crate::time::{Steady, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
 
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
@@ -71,6 +71,9 @@ pub struct Account {
     /// Set while the account is being erased.
     #[n(19)]
     pub erasure: Option<Erasure>,
+    /// `opened_at` in steady time. It decides when a guest who bought nothing is deleted.
+    #[n(20)]
+    pub opened: Steady,
 }
 
 /// An address that an account has left. It got a link that undoes the change.

@@ -80,7 +80,7 @@ impl AccountLedger {
         match self.user(user) {
             Some(known) if known.role == Role::Guest && *known.email == *email => return Ok(AccountOutcome::Registered { user }),
             Some(_) => return Err(Rejection::WrongState { detail: "an account with this id exists".into() }),
-            None => self.store(Account::new(user, email.into(), name.into(), String::new(), Role::Guest, self.now.at)),
+            None => self.store(Account::new(user, email.into(), name.into(), String::new(), Role::Guest, self.now)),
         }
         changes.push(Change::Account { user });
         Ok(AccountOutcome::Registered { user })
@@ -181,7 +181,7 @@ impl AccountLedger {
     /// Deletes the oldest guests who bought nothing.
     fn forget_guests(&mut self) {
         let ttl = if self.guests.len() > IDLE_GUESTS_MAX { CROWDED_GUEST_TTL } else { GUEST_TTL };
-        let Some(before) = self.now.at.0.checked_sub(ttl.0.saturating_mul(1000)) else { return };
+        let Some(before) = self.now.steady.0.checked_sub(ttl.0.saturating_mul(1000)) else { return };
         let due: Vec<UserId> = self.guests.iter().take_while(|(at, _)| at.0 <= before).take(FORGET_STEPS).map(|&(_, user)| user).collect();
         due.into_iter().for_each(|user| self.remove_account(user));
     }
@@ -189,7 +189,7 @@ impl AccountLedger {
     /// Updates the indexes of guests after an account or its orders and tickets changed.
     pub(super) fn index_guest(&mut self, user: UserId) {
         let Some(account) = self.accounts.get(&user) else { return };
-        let (key, guest, waits) = ((account.opened_at, user), account.role == Role::Guest, self.has_unmailed_orders(account));
+        let (key, guest, waits) = ((account.opened, user), account.role == Role::Guest, self.has_unmailed_orders(account));
         let email = Arc::clone(&account.email);
         self.index_buyer(&email, user, self.is_buyer(user));
         if guest && !self.holdings.contains(&user) {
@@ -259,7 +259,7 @@ impl AccountLedger {
     pub(super) fn check_guests(&self) -> Result<(), String> {
         let accounts = self.accounts.sorted();
         let guests = accounts.iter().filter(|(_, account)| account.role == Role::Guest);
-        let idle = guests.clone().filter(|(user, _)| !self.holdings.contains(*user)).map(|(user, account)| (account.opened_at, **user));
+        let idle = guests.clone().filter(|(user, _)| !self.holdings.contains(*user)).map(|(user, account)| (account.opened, **user));
         let waiting = guests.clone().filter(|(_, account)| self.has_unmailed_orders(account)).map(|(user, _)| **user);
         if !idle.collect::<BTreeSet<_>>().eq(&self.guests) || !waiting.eq(self.uninvited.iter().copied()) {
             return Err(String::from("an index of the guests does not match the accounts"));

@@ -93,7 +93,7 @@ pub struct AccountLedger {
     /// Accounts with an e-mail change in progress.
     moving: BTreeSet<UserId>,
     /// Guests who bought nothing, by the time their account was created.
-    guests: BTreeSet<(Timestamp, UserId)>,
+    guests: BTreeSet<(Steady, UserId)>,
     /// Guests with orders that no e-mail covers yet.
     uninvited: BTreeSet<UserId>,
     /// Guests who bought something, by e-mail address; ascending.
@@ -290,8 +290,7 @@ impl AccountLedger {
                 let well_formed = check::register(email, name, password_hash).and_then(|()| check::not_guest(*role));
                 self.run_once(request.changes(user.slot()), well_formed, |ledger| {
                     let (email, name) = (Arc::from(email.as_str()), name.clone());
-                    let (password_hash, opened_at) = (password_hash.clone(), ledger.now.at);
-                    ledger.register(Account::new(*user, email, name, password_hash, *role, opened_at), changes)
+                    ledger.register(Account::new(*user, email, name, password_hash.clone(), *role, ledger.now), changes)
                 })
             }
             AccountCommand::SetRole { request, user, role, actor } => {

@@ -21,11 +21,11 @@ use crate::ids::UserId;
 use crate::model::change::Change;
 use crate::outcome::{AccountOutcome, Rejection};
 use crate::snapshot::REMEMBERED;
-use crate::time::Timestamp;
+use crate::time::{Now, Timestamp};
 
 impl Account {
     /// A new account.
-    pub(super) fn new(id: UserId, email: Arc<str>, name: String, password_hash: String, role: Role, opened_at: Timestamp) -> Self {
+    pub(super) fn new(id: UserId, email: Arc<str>, name: String, password_hash: String, role: Role, now: Now) -> Self {
         let (sessions, keys, resets) = (Vec::new(), Vec::new(), Vec::new());
         Self {
             id,
@@ -33,7 +33,8 @@ impl Account {
             name,
             password_hash,
             role,
-            opened_at,
+            opened_at: now.at,
+            opened: now.steady,
             version: 0,
             sessions,
             keys,
@@ -45,7 +46,7 @@ impl Account {
             access_ended_at: Timestamp(0),
             heir: None,
             invited: 0,
-            address_since: opened_at,
+            address_since: now.at,
             former_addresses: Vec::new(),
             erasure: None,
         }
@@ -131,7 +132,7 @@ impl AccountLedger {
             self.heirs.remove(&(heir, user));
         }
         self.index_buyer(&old.email, user, false);
-        self.guests.remove(&(old.opened_at, user));
+        self.guests.remove(&(old.opened, user));
         for index in [&mut self.moving, &mut self.erasing, &mut self.uninvited] {
             index.remove(&user);
         }

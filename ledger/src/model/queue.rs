@@ -190,6 +190,9 @@ pub enum CloseCause {
     /// The cluster was restored from a backup.
     #[n(3)]
     Restored,
+    /// Staff took back a close that was announced while clocks were ahead.
+    #[n(4)]
+    ClockReset,
 }
 
 /// The hash that is published before the secret.

@@ -33,6 +33,9 @@ pub use group::{Gone, WHOLE};
 /// Entries that may wait for the thread. When the queue is full, the next entry is lost to this node's journal, and the journal is reset.
 const WAITING_MAX: usize = 64 * 1024;
 
+/// Rows, and whether they are the newest. If they are gone: where the journal starts.
+pub type JournalRows = Result<(Vec<JournalRow>, bool), Option<ChangeId>>;
+
 enum Item {
     Entry { group: GroupId, index: u64, at: Timestamp, changes: Vec<Change>, gap: bool },
     Mark { group: GroupId, digest: u128, done: SyncSender<()> },

@@ -140,6 +140,11 @@ impl Library {
         found.ok_or(Failure::NotFound("image"))
     }
 
+    /// Whether this node has a store of its own, and the image is not in it.
+    pub async fn lacks(&self, hash: MediaHash) -> bool {
+        self.peers.is_some() && !self.store.has(Name { hash, width: None }).await
+    }
+
     /// Whether the image is here. If not, tries to fetch it from another node.
     pub async fn ensure(&self, hash: MediaHash) -> BackendResult<bool> {
         Ok(self.store.has(Name { hash, width: None }).await || self.stored_file(hash).await?.is_some())

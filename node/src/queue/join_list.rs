@@ -105,6 +105,12 @@ impl JoinLists {
         Arc::new(list)
     }
 
+    /// Whether this node has the whole list, of `count` people. A list is closed only after it was verified.
+    pub fn is_complete(&self, event: EventId, count: u64) -> bool {
+        let open = self.open.read().get(&event).cloned();
+        open.map_or_else(|| self.get(event).count() >= count, |list| list.is_verified())
+    }
+
     /// Frees the memory of a list to which nobody is added any more. Blocks.
     ///
     /// # Errors

@@ -70,6 +70,8 @@ pub struct GroupCore {
     pub runtime: Handle,
     /// The snapshot that is being received. It is kept between attempts, so that a retry resumes it.
     pub arriving: tokio::sync::Mutex<Option<IncomingSnapshot>>,
+    /// The last entry that each follower has applied, from its responses to this leader.
+    pub followers_applied: Mutex<BTreeMap<u64, u64>>,
     raft: RwLock<Option<Raft>>,
     leadership: watch::Sender<Leadership>,
     led_since: Mutex<Instant>,
@@ -128,6 +130,7 @@ impl GroupCore {
             reads: ReadRounds::default(),
             runtime,
             arriving: tokio::sync::Mutex::new(None),
+            followers_applied: Mutex::default(),
             raft: RwLock::new(None),
             leadership: watch::Sender::new(Leadership::default()),
             led_since: Mutex::new(Instant::now()),

@@ -247,7 +247,7 @@ async fn change_voters(core: &Arc<GroupCore>, raft: &Raft, view: &View, wanted: 
     let mut voters = wanted.clone();
     if !wanted.contains(&me) {
         let heir = view.voters.intersection(&wanted).copied().filter(|node| why_not_ready(core, view, *node).is_none());
-        let heirs: Vec<u64> = heir.collect();
+        let heirs = core.peers.without_slow(heir.collect());
         if let Some(heir) = heirs.get(core.id.0 as usize % heirs.len().max(1)).copied() {
             let group = Group { core: core.clone() };
             group.transfer_leader(NodeId(heir)).await.map_err(|error| format!("leadership transfer to n{heir} failed: {error}"))?;

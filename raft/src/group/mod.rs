@@ -16,6 +16,7 @@ mod readers;
 pub(crate) mod reverts;
 pub mod status;
 pub(crate) mod supervise;
+mod transfer;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -23,13 +24,12 @@ use std::time::Duration;
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
 use boxoffice_cluster_config::request_tag::{LOG_TARGET, RequestTag};
 use bytes::Bytes;
-use openraft::async_runtime::WatchReceiver;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, timeout_at};
 use tracing::{Span, debug_span};
 
 use crate::entries::{EntriesError, LogEntry, READ_BYTES_MAX, decode};
-use crate::error::{ProposeError, ReadError, SnapshotError, TransferError};
+use crate::error::{ProposeError, ReadError, SnapshotError};
 use crate::storage::history::History;
 use core::GroupCore;
 pub use core::Leadership;
@@ -44,9 +44,6 @@ const READ_RETRY: Duration = Duration::from_millis(20);
 /// heartbeats may still be waiting next to the commands.
 const LOST_RETRIES: usize = 2;
 const LOST_PAUSE: Duration = Duration::from_millis(20);
-/// How long a leadership transfer waits for the target to catch up, and then to take over.
-const CATCH_UP_MAX: Duration = Duration::from_millis(500);
-const TAKE_OVER_MAX: Duration = Duration::from_secs(2);
 /// Timeout of [`Group::snapshot_now`].
 const SNAPSHOT_MAX: Duration = Duration::from_secs(60);
 
@@ -250,46 +247,6 @@ impl Group {
     /// The status of the group on this node.
     pub fn status(&self) -> GroupStatus {
         of_group(&self.core)
-    }
-
-    /// Transfers leadership to a follower once it has caught up. Commands wait in the meantime.
-    ///
-    /// # Errors
-    /// `TargetBehind` if the target does not catch up: this node stays the leader. `Deadline` if the target was asked but does not take
-    /// over: an election follows.
-    pub async fn transfer_leader(&self, to: NodeId) -> Result<(), TransferError> {
-        let core = &self.core;
-        let raft = core.raft().ok_or(TransferError::NotRunning)?;
-        if !core.leadership().is_leader {
-            return Err(TransferError::NotLeader);
-        }
-        if to == core.node {
-            return Ok(());
-        }
-        let deadline = Instant::now() + CATCH_UP_MAX;
-        core.queue.hold(deadline);
-        let metrics = raft.metrics();
-        let caught_up = || {
-            let metrics = metrics.borrow_watched();
-            let matched = metrics.replication.as_ref().and_then(|replication| replication.get(&to.0).cloned().flatten());
-            matched.is_some_and(|matched| Some(matched.index) == metrics.last_log_index)
-        };
-        while !caught_up() {
-            if Instant::now() >= deadline {
-                core.queue.release();
-                return Err(TransferError::TargetBehind);
-            }
-            sleep(Duration::from_millis(5)).await;
-        }
-        let mut leadership = core.watch_leadership();
-        raft.trigger().transfer_leader(to.0).await.map_err(|_| TransferError::NotRunning)?;
-        let taken_over = leadership.wait_for(|now| now.leader == Some(to));
-        let result = timeout_at(Instant::now() + TAKE_OVER_MAX, taken_over).await;
-        core.queue.release();
-        match result {
-            Ok(Ok(_)) => Ok(()),
-            Ok(Err(_)) | Err(_) => Err(TransferError::Deadline),
-        }
     }
 
     /// Takes a snapshot of everything applied so far, and returns its last index.

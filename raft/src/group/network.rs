@@ -122,6 +122,7 @@ impl RaftNetworkV2<Config> for Connection {
             quorum_age_ms: u32::try_from(quorum_age.as_millis()).unwrap_or(u32::MAX),
         });
         let reply::Body::Appended(appended) = self.call(self.lane, body, timeout).await? else { return Err(wrong_response()) };
+        self.core.followers_applied.lock().insert(self.target, appended.applied);
         self.acknowledged = last.filter(|_| appended.result() == appended::Result::Success);
         Ok(match appended.result() {
             appended::Result::Success => AppendEntriesResponse::Success,

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -13,6 +14,7 @@ use openraft::raft::{TransferLeaderError, TransferLeaderRequest};
 use tokio::time::{Instant, timeout_at};
 use tracing::{Span, debug_span};
 
+use super::failover;
 use crate::codec;
 use crate::env::{PeerReply, PeerRequest, PeerService};
 use crate::error::ProposeError;
@@ -72,6 +74,7 @@ impl Handler {
                 cluster_us: self.time.agreed_us(),
                 writable: self.log.writable(),
                 is_busy: self.peers.is_busy(),
+                has_slow_disk: self.peers.has_slow_disk.load(Relaxed),
                 book,
                 introduction: Some(self.peers.introduction()),
                 settings: self.peers.settings().announced(),
@@ -136,8 +139,8 @@ impl Handler {
             AppendEntriesResponse::Conflict => (appended::Result::Conflict, None, None),
             AppendEntriesResponse::HigherVote(vote) => (appended::Result::HigherVote, None, Some(vote)),
         };
-        let matched = matched.as_ref().map(Into::into);
-        Ok(reply::Body::Appended(proto::Appended { result: result.into(), matched, higher: higher.as_ref().map(Into::into) }))
+        let (matched, higher) = (matched.as_ref().map(Into::into), higher.as_ref().map(Into::into));
+        Ok(reply::Body::Appended(proto::Appended { result: result.into(), matched, higher, applied: core.progress.applied() }))
     }
 
     async fn vote(&self, core: &GroupCore, ask: proto::AskVote, before: bool) -> HandlerResult {
@@ -151,7 +154,7 @@ impl Handler {
         let response = response.map_err(|error| refusal(Reason::NotReady, &error.to_string()))?;
         Ok(reply::Body::Voted(proto::Voted {
             vote: Some((&response.vote).into()),
-            granted: response.vote_granted,
+            granted: response.vote_granted && !(before && failover::follows_live_leader(core)),
             last: response.last_log_id.as_ref().map(Into::into),
         }))
     }

@@ -1,6 +1,7 @@
 //! Periodic work of a node: heartbeats, pings, snapshots, purges, pulses, and pausing replication to followers that lag too far behind.
 
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
 use boxoffice_cluster_config::ids::NodeId;
@@ -26,6 +27,9 @@ use crate::time::ClusterTime;
 
 const PING_EVERY: Duration = Duration::from_secs(1);
 const PING_MAX: Duration = Duration::from_millis(800);
+/// A node is slow if a ping takes longer, or if its syncs take longer on average.
+const SLOW_PING: Duration = Duration::from_millis(150);
+const SLOW_SYNC_US: u64 = 50_000;
 /// Pause between two rounds of pings to nodes whose start is not checked yet.
 const CHECK_PAUSE: Duration = Duration::from_millis(20);
 /// How often the acknowledgements of peers are saved. At most one second of them may be missing on disk.
@@ -86,8 +90,11 @@ async fn ping_one(
     let sent = Instant::now();
     let revision = peers.book().current().revision;
     let ping = proto::Ping { revision, synced: peers.synced().all(), compare: own.to_vec() };
-    let response = peers.call(peer, 0, Lane::Heartbeat, request::Body::Ping(ping), PING_MAX).await?;
-    let reply::Body::Pong(pong) = response else { return Ok(Vec::new()) };
+    let response = peers.call(peer, 0, Lane::Heartbeat, request::Body::Ping(ping), PING_MAX).await;
+    if sent.elapsed() > SLOW_PING || matches!(&response, Ok(reply::Body::Pong(pong)) if pong.has_slow_disk) {
+        peers.record_slow(peer);
+    }
+    let reply::Body::Pong(pong) = response? else { return Ok(Vec::new()) };
     let is_known = peers.check_start(peer, &pong).await;
     if let Some(book) = pong.book.clone() {
         peers.replace_book(book.into());
@@ -120,6 +127,17 @@ pub async fn check_starts(peers: Arc<PeerClient>, time: Arc<ClusterTime>) {
             }
             Some(_) = pings.next(), if !pings.is_empty() => {}
         }
+    }
+}
+
+/// Keeps up to date what pongs say about the speed of this node's disk.
+pub async fn watch_disk(peers: Arc<PeerClient>, log: Log) {
+    loop {
+        let before = log.stats().fsync;
+        sleep(PING_EVERY).await;
+        let after = log.stats().fsync;
+        let mean_us = (after.sum_us - before.sum_us).checked_div(after.count() - before.count());
+        peers.has_slow_disk.store(mean_us > Some(SLOW_SYNC_US), Relaxed);
     }
 }
 

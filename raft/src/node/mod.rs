@@ -1,6 +1,7 @@
 //! A Raft node: opens the log and all groups, serves its peers, runs the periodic work, and shuts down in order.
 
 pub(crate) mod balance;
+mod failover;
 mod handler;
 mod housekeeping;
 
@@ -316,6 +317,8 @@ impl Inner {
         inner.spawn(housekeeping::heartbeat(cores.clone(), Duration::from_millis(options.tuning.heartbeat_ms)));
         inner.spawn(housekeeping::pulse(cores.clone()));
         inner.spawn(housekeeping::snapshots(cores.clone(), inner.log.clone(), building, housekeeping));
+        inner.spawn(failover::run(cores.clone(), inner.peers.clone()));
+        inner.spawn(housekeeping::watch_disk(inner.peers.clone(), inner.log.clone()));
         inner.spawn(balance::run(cores, inner.peers.clone(), inner.log.clone(), options.tuning.spread_after));
         Ok(inner)
     }
@@ -371,7 +374,8 @@ impl Inner {
     /// Transfers each group that this node leads to a reachable voter, all concurrently.
     async fn hand_over(&self) {
         join_all(self.groups.values().filter(|core| core.leadership().is_leader).map(|core| {
-            let alive: Vec<u64> = core.voters().into_iter().filter(|voter| self.peers.health(*voter, ALIVE).is_some()).collect();
+            let alive = core.voters().into_iter().filter(|voter| self.peers.health(*voter, ALIVE).is_some());
+            let alive = self.peers.without_slow(alive.collect());
             async move {
                 let Some(&to) = alive.get(core.id.0 as usize % alive.len().max(1)) else { return };
                 let group = Group { core: core.clone() };

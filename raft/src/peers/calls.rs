@@ -95,10 +95,12 @@ impl Calls {
     }
 
     /// Sends a request to another holder of a group, and to the next one if it is refused. If it is lost, that is only done if it
-    /// `can_repeat`. A node keeps to one holder as long as that responds, and nodes spread over the holders.
+    /// `can_repeat`. A node keeps to one holder as long as that responds quickly, and nodes spread over the holders. With `only`, no
+    /// other holder is tried.
     pub async fn call(
         self: &Arc<Self>,
         group: GroupId,
+        only: Option<NodeId>,
         request: Bytes,
         can_repeat: bool,
         deadline: Instant,
@@ -109,6 +111,8 @@ impl Calls {
         let place = book.members.keys().filter(|node| **node < own && !book.shard_of(**node).holds(group)).count();
         let first = place % holders.len().max(1);
         holders.rotate_left(first);
+        holders.retain(|node| only.is_none_or(|only| only.0 == *node));
+        holders.sort_by_cached_key(|node| self.peers.is_slow(*node));
         let (alive, silent): (Vec<u64>, Vec<u64>) = holders.into_iter().partition(|node| self.peers.is_alive(*node, ALIVE));
         let tries = alive.iter().map(|node| (*node, false)).chain(alive.iter().chain(&silent).map(|node| (*node, true)));
         for (node, insists) in tries.collect::<Vec<_>>() {

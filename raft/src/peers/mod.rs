@@ -11,7 +11,7 @@ pub(crate) mod refusals;
 pub mod settings;
 pub(crate) mod synced;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -19,6 +19,7 @@ use std::time::Duration;
 use boxoffice_cluster_config::ids::{ClusterId, NodeId};
 use bytes::Bytes;
 use parking_lot::Mutex;
+use tokio::sync::watch;
 use tokio::time::{Instant, timeout};
 
 use crate::env::{Lane, PeerError, PeerReply, PeerRequest, Peers};
@@ -31,6 +32,9 @@ use records::{Admission, PeerRecords};
 use refusals::Refusals;
 use settings::Settings;
 use synced::{SyncedGroups, from_wire};
+
+/// How long a peer is avoided after it was slow. One that stutters answers some pings quickly.
+const SLOW_FOR: Duration = Duration::from_secs(10);
 
 /// Why a call failed.
 #[derive(Debug, thiserror::Error)]
@@ -73,6 +77,10 @@ pub(crate) struct PeerClient {
     settings: Settings,
     builds: Builds,
     is_busy: AtomicBool,
+    /// What pongs say about this node.
+    pub has_slow_disk: AtomicBool,
+    /// When each peer was last slow.
+    slow_at: Mutex<BTreeMap<u64, Instant>>,
 }
 
 impl PeerClient {
@@ -103,6 +111,8 @@ impl PeerClient {
             settings,
             builds,
             is_busy,
+            has_slow_disk: AtomicBool::new(false),
+            slow_at: Mutex::default(),
         };
         if let Some(reason) = peers.identity.refusal() {
             peers.expel(reason);
@@ -394,6 +404,31 @@ impl PeerClient {
     /// See [`Self::set_busy`].
     pub fn is_busy(&self) -> bool {
         self.is_busy.load(Relaxed)
+    }
+
+    /// Records that a peer has responded late, or has reported a slow disk.
+    pub fn record_slow(&self, node: u64) {
+        self.slow_at.lock().insert(node, Instant::now());
+    }
+
+    /// Whether work should go to another peer, if there is a choice.
+    pub fn is_slow(&self, node: u64) -> bool {
+        self.slow_at.lock().get(&node).is_some_and(|at| at.elapsed() < SLOW_FOR)
+    }
+
+    /// These nodes without the slow ones, unless all are slow.
+    pub fn without_slow(&self, nodes: Vec<u64>) -> Vec<u64> {
+        let (slow, quick): (Vec<u64>, Vec<u64>) = nodes.into_iter().partition(|node| self.is_slow(*node));
+        if quick.is_empty() { slow } else { quick }
+    }
+
+    /// See [`Peers::refusing`].
+    pub fn refusing(&self) -> watch::Receiver<BTreeSet<NodeId>> {
+        self.transport.refusing()
+    }
+
+    pub fn is_refusing(&self, node: u64) -> bool {
+        self.refusing().borrow().contains(&NodeId(node))
     }
 
     /// Whether any peer last reported a full disk.

@@ -11,6 +11,7 @@ use boxoffice_cluster_config::ids::{ClusterId, ClusterName, GroupId, NodeId};
 use bytes::Bytes;
 use parking_lot::Mutex;
 use prost::Message;
+use tokio::sync::watch;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
@@ -29,9 +30,9 @@ use crate::state_machine::Machines;
 /// How long a test waits for something that must happen.
 pub const SOON: Duration = Duration::from_secs(60);
 
-/// Connects nodes by function calls. All messages are encoded and decoded.
+/// Connects nodes by function calls. All messages are encoded and decoded. The number is that of the node which uses this clone.
 #[derive(Clone, Default)]
-pub struct Wires(Arc<Mutex<WireState>>);
+pub struct Wires(Arc<Mutex<WireState>>, u64);
 
 #[derive(Default)]
 struct WireState {
@@ -46,6 +47,10 @@ struct WireState {
     read_calls: u64,
     /// How long a chunk of a snapshot takes.
     piece_takes: Duration,
+    /// For each node, the peers that seem to refuse its connections.
+    refusing: BTreeMap<u64, watch::Sender<BTreeSet<NodeId>>>,
+    /// The number of requests for pre-votes.
+    pre_votes: u64,
 }
 
 impl Wires {
@@ -69,6 +74,15 @@ impl Wires {
     /// Calls from `from` reach `to`, but the responses are lost.
     pub fn deafen(&self, from: u64, to: u64) {
         self.0.lock().deaf.insert((from, to));
+    }
+
+    /// Makes a node believe that a peer refuses its connections, or that none does.
+    pub fn report_refusal(&self, node: u64, peer: Option<u64>) {
+        self.0.lock().refusing.entry(node).or_default().send_replace(peer.map(NodeId).into_iter().collect());
+    }
+
+    pub fn pre_votes(&self) -> u64 {
+        self.0.lock().pre_votes
     }
 
     /// Fails matching calls before they are sent.
@@ -96,6 +110,10 @@ impl Wires {
 
 #[async_trait]
 impl Peers for Wires {
+    fn refusing(&self) -> watch::Receiver<BTreeSet<NodeId>> {
+        self.0.lock().refusing.entry(self.1).or_default().subscribe()
+    }
+
     async fn call(&self, _lane: Lane, request: PeerRequest) -> Result<PeerReply, PeerError> {
         let way = (request.from().0, request.to().0);
         if matches!(request.0.body, Some(proto::request::Body::ReadSnapshot(_))) {
@@ -105,6 +123,7 @@ impl Peers for Wires {
         let service = {
             let mut state = self.0.lock();
             state.read_calls += u64::from(matches!(request.0.body, Some(proto::request::Body::ReadIndex(_))));
+            state.pre_votes += u64::from(matches!(request.0.body, Some(proto::request::Body::PreVote(_))));
             if state.cut.contains(&way) || state.refuse.is_some_and(|refuse| refuse(&request.0)) {
                 return Err(PeerError::NotSent("cut".to_owned()));
             }
@@ -237,7 +256,7 @@ impl Cluster {
         let env = Env {
             resumed_boot,
             disk: Arc::new(self.disks[&node].clone()),
-            peers: Some(Arc::new(self.wires.clone())),
+            peers: Some(Arc::new(Wires(self.wires.0.clone(), node))),
             on_log_failure: Some(Arc::new(|_| {})),
             ..Env::real()
         };

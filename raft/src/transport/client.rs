@@ -1,6 +1,6 @@
 //! The client side: one link per peer and lane. It connects when it is first used, and reconnects after a failure.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
@@ -31,6 +31,7 @@ pub struct GrpcPeers {
     own: NodeId,
     acceptor: PeerAcceptor,
     links: RwLock<BTreeMap<(NodeId, Lane), Arc<Link>>>,
+    refusing: watch::Sender<BTreeSet<NodeId>>,
     runtime: Handle,
 }
 
@@ -42,6 +43,8 @@ struct Link {
     next_call: AtomicU64,
     /// Notified when the link is no longer needed.
     over: Notify,
+    /// On the lane of heartbeats, which is always in use: the peer, and where to report whether it refuses connections.
+    watched: Option<(NodeId, watch::Sender<BTreeSet<NodeId>>)>,
 }
 
 #[derive(Clone)]
@@ -60,7 +63,7 @@ struct Session {
 impl GrpcPeers {
     /// Has no peers before `meet` is called. The acceptor's settings determine the expected certificates.
     pub fn new(own: NodeId, acceptor: PeerAcceptor, runtime: Handle) -> Self {
-        Self { own, acceptor, links: RwLock::default(), runtime }
+        Self { own, acceptor, links: RwLock::default(), refusing: watch::Sender::default(), runtime }
     }
 
     fn connector(&self, node: NodeId, address: &str) -> PeerConnector {
@@ -98,10 +101,15 @@ impl Peers for GrpcPeers {
         for (node, address) in book.members.iter().filter(|(node, _)| **node != self.own) {
             for lane in [Lane::Data, Lane::Heartbeat, Lane::Snapshot, Lane::Calls] {
                 let kept = old.remove(&(*node, lane)).filter(|link| link.connector.address == *address);
-                links.insert((*node, lane), kept.unwrap_or_else(|| Arc::new(Link::new(self.connector(*node, address)))));
+                let watched = (lane == Lane::Heartbeat).then(|| (*node, self.refusing.clone()));
+                links.insert((*node, lane), kept.unwrap_or_else(|| Arc::new(Link::new(self.connector(*node, address), watched))));
             }
         }
         old.into_values().for_each(|link| link.over.notify_one());
+    }
+
+    fn refusing(&self) -> watch::Receiver<BTreeSet<NodeId>> {
+        self.refusing.subscribe()
     }
 }
 
@@ -118,13 +126,14 @@ impl Drop for CallGuard {
 }
 
 impl Link {
-    fn new(connector: PeerConnector) -> Self {
+    fn new(connector: PeerConnector, watched: Option<(NodeId, watch::Sender<BTreeSet<NodeId>>)>) -> Self {
         Self {
             connector,
             state: watch::Sender::new(State::Down("not connected yet".to_owned())),
             connecting: AtomicBool::new(false),
             next_call: AtomicU64::new(1),
             over: Notify::new(),
+            watched,
         }
     }
 
@@ -165,7 +174,10 @@ impl Link {
             Ok((session, mut responses)) => {
                 self.state.send_replace(State::Up(session.clone()));
                 let broken = tokio::select! {
-                    reason = session.read(&mut responses) => Some(reason),
+                    reason = session.read(&mut responses) => {
+                        self.clone().probe();
+                        Some(reason)
+                    }
                     () = self.over.notified() => Some("the peer was removed, or its address changed".to_owned()),
                     () = renewed => None,
                 };
@@ -186,7 +198,25 @@ impl Link {
         self.connecting.store(false, Ordering::SeqCst);
     }
 
+    /// Finds out at once whether a stream broke because the peer's process has died.
+    fn probe(self: Arc<Self>) {
+        if self.watched.is_some() {
+            tokio::spawn(async move { drop(self.open().await) });
+        }
+    }
+
+    /// Any failure before the timeout counts as a refusal: a proxy in front of a dead process accepts the connection, and then closes it.
     async fn open(&self) -> Result<(Arc<Session>, tonic::Streaming<proto::Frame>), String> {
+        let begun = tokio::time::Instant::now();
+        let opened = self.connect().await;
+        if let Some((node, refusing)) = &self.watched {
+            let is_refused = opened.is_err() && begun.elapsed() < CONNECT_MAX;
+            refusing.send_if_modified(|nodes| if is_refused { nodes.insert(*node) } else { nodes.remove(node) });
+        }
+        opened
+    }
+
+    async fn connect(&self) -> Result<(Arc<Session>, tonic::Streaming<proto::Frame>), String> {
         let endpoint = Endpoint::from_shared(format!("http://{}", self.connector.address)).map_err(|error| error.to_string())?;
         let endpoint = endpoint
             .connect_timeout(CONNECT_MAX)

@@ -137,3 +137,17 @@ async fn every_buyer_ends_with_a_valid_ticket_or_with_her_money_and_an_e_mail() 
         last.json(&["check", what, "-o", "json"]).expect("it is clean");
     }
 }
+
+#[tokio::test]
+#[ignore = "campaign"]
+async fn operators_learn_that_a_lost_payment_was_not_refunded() {
+    let house = House::open().await;
+    let cut = shipped(&house.live).await;
+    house.live.provider().set_faults(&json!({"refund_fails_later": 1.0})).await;
+    house.sell(&house.live, "ada", 0).await;
+    house.live.kill(1);
+    let copy = house.restore(&["--until", &cut]);
+    activated(&copy, &[1]).await;
+    let is_told = async || String::from_utf8_lossy(&copy.command(&["doctor"]).stdout).contains("could not be refunded").then_some(());
+    shop::eventually("the doctor's warning", TIMEOUT, is_told).await;
+}

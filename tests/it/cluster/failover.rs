@@ -3,6 +3,7 @@
 
 use std::time::{Duration, Instant};
 
+use boxoffice_cluster_config::file::RaftTuning;
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::check;
 use boxoffice_tests::cluster::{Cluster, Options};
@@ -123,4 +124,14 @@ async fn a_node_without_data_serves_no_reads() {
     let visitor = cluster.anonymous_client(1);
     let probed = shop::eventually("the node to listen", TIMEOUT, async || visitor.try_get("/readyz/reads").await.ok()).await;
     let _ = probed.problem(503, "not_ready");
+}
+
+#[tokio::test]
+async fn a_killed_leader_is_replaced_without_an_election_timeout() {
+    let raft = RaftTuning { election_min_ms: 600_000, election_max_ms: 700_000, ..Options::default().raft };
+    let cluster = Cluster::start(Options { raft, takes_payments: false, ..Options::default() }).expect("the cluster starts");
+    let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(4)).await;
+    let leader = cluster.leader(cluster.group_of_event(&event)).await.expect("a leader");
+    cluster.kill(leader);
+    shop::buy(&cluster.client(leader % 3 + 1, Role::Customer), &event, 0).await;
 }

@@ -5,11 +5,15 @@ use std::fs;
 use std::process::Command;
 use std::time::{Duration, Instant};
 
+use boxoffice_cluster_config::file::RaftTuning;
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::cluster::{Cluster, Options};
+use boxoffice_tests::receiver::Receiver;
 use boxoffice_tests::shop::{self, Terms};
 use boxoffice_tests::{binary, check};
-use serde_json::Value;
+use serde_json::{Value, json};
+
+use crate::media::{picture, shown, uploaded};
 
 /// A timeout that is long enough for a busy machine.
 const SOON: Duration = Duration::from_secs(120);
@@ -192,4 +196,34 @@ fn a_new_cluster_is_written_once() {
     assert!(!again.status.success() && String::from_utf8_lossy(&again.stderr).contains("is not empty"));
     let even = run("cluster init --dir two --cluster two --node 127.0.0.1:1,http://127.0.0.1:2 --node 127.0.0.1:3,http://127.0.0.1:4");
     assert!(!even.status.success() && !scratch.path().join("two").exists(), "two nodes found nothing");
+}
+
+#[tokio::test]
+async fn the_last_copy_of_images_and_webhook_messages_survives_a_replacement() {
+    // The new node starts from snapshots, so its journal has none of the orders.
+    let raft = RaftTuning { snapshot_entries: 10, keep_entries: 2, ..Options::default().raft };
+    let mut cluster = Cluster::start(Options { nodes: 1, raft, takes_payments: false, ..Options::default() }).expect("the node starts");
+    let (staff, receiver) = (cluster.client(1, Role::Coordinator), Receiver::start(503).await.expect("a receiver"));
+    let hook = shop::id(&staff.post("/webhook", &json!({"url": receiver.url(), "types": ["order.confirmed"]})).await.expect(201));
+    let image = shop::id(&uploaded(&staff, "image/png", picture(64, 32, image::ImageFormat::Png)).await);
+    let event = shop::put_on_sale(&staff, &Terms { more: json!({"images": [image]}), ..Terms::free(200) }).await;
+    let (operator, group, mut sold) = (cluster.client(1, Role::Operator), cluster.group_of_event(&event), 0);
+    let is_purged = |line: &str| line.starts_with(&format!("boxoffice_group_purged_index{{group=\"{group}\"")) && !line.ends_with(" 0");
+    while sold < 20 || !operator.get("/metrics").await.text.lines().any(is_purged) {
+        shop::buy(&cluster.client(1, Role::Customer), &event, sold).await;
+        sold += 1;
+    }
+    cluster.add_node().expect("it joins");
+    is(&cluster, 1, 2, "active").await;
+    cluster.json(&["cluster", "drain", "1", "--yes", "-o", "json"]).expect("the new node leads");
+    let (_, refusal) = complaint(&cluster, &["cluster", "remove", "1", "--yes"]);
+    assert!(refusal.contains(&hook) && refusal.contains("--force"), "{refusal}");
+
+    receiver.set_status(200);
+    shop::eventually("the removal", SOON, async || cluster.json(&["cluster", "remove", "1", "--yes", "-o", "json"]).ok()).await;
+    cluster.kill(1);
+    let orders = || receiver.accepted().iter().filter(|message| message.json()["type"] == "order.confirmed").count();
+    shop::eventually("all orders", SOON, async || (orders() == sold as usize).then_some(())).await;
+    assert_eq!(receiver.accepted().len(), orders(), "there is no gap");
+    assert_eq!(shown(&cluster, 2, &format!("/media/{image}")).await.0, 64);
 }

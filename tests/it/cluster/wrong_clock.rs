@@ -4,12 +4,14 @@
 use std::process::Command;
 use std::time::Duration;
 
+use boxoffice_cluster_config::accounts::Accounts;
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::binary;
 use boxoffice_tests::cluster::{Cluster, Options, skip};
 use boxoffice_tests::faketime;
 use boxoffice_tests::http::{Client, TIMEOUT};
-use boxoffice_tests::people::{PASSWORD, as_person, log_in, register};
+use boxoffice_tests::people::{self, PASSWORD, as_person, log_in, register};
+use boxoffice_tests::queue::Queue;
 use boxoffice_tests::shop::{self, Terms};
 use jiff::{Timestamp, ToSpan as _};
 use serde_json::{Value, json};
@@ -132,4 +134,39 @@ async fn clocks_that_were_all_ahead_need_a_single_command() {
     shop::eventually("no group to be ahead", MINUTE, async || (time()["verdict"] == "ok").then_some(())).await;
     keeps_its_time(&buyer, &event, &hold).await;
     assert_eq!(shop::hold(&buyer, &event, &[1]).await.status, 201);
+}
+
+#[tokio::test]
+async fn a_clock_that_is_a_year_ahead_erases_nobody_and_its_close_can_be_put_right() {
+    if faketime::library().is_none() {
+        return skip("faketime", "install libfaketime");
+    }
+    let (clocks, accounts) = (vec!["+0".to_owned()], Accounts { erase_guests_after_days: 0 });
+    let cluster = Cluster::start(Options { nodes: 1, clocks, accounts, ..Options::default() }).expect("the node starts");
+    let restart_at = |offset: &str| {
+        cluster.kill(1);
+        std::fs::write(cluster.config(1).with_file_name("clock"), offset).expect("the file can be written");
+        cluster.spawn(1).and_then(|()| cluster.wait_ready()).expect("it starts");
+    };
+    let (staff, visitor) = (cluster.client(1, Role::Coordinator), cluster.anonymous_client(1));
+    let in_hours = |hours: i64| format!("{:.0}", Timestamp::now() + hours.hours());
+    let event_in = async |hours| shop::put_on_sale(&staff, &Terms { more: json!({"starts_at": in_hours(hours)}), ..Terms::free(4) }).await;
+    let (buyer, chooser) = (people::guest(&visitor, "ada@example.net").await, people::guest(&visitor, "bea@example.net").await);
+    shop::buy(&buyer, &event_in(720).await, 0).await;
+    assert_eq!(shop::tickets(&buyer).await.0.len(), 1);
+    let announced = in_hours(24);
+    let queue = Queue::for_event(&staff, event_in(20_000).await, || announced.clone(), None).await;
+
+    restart_at("+365d");
+    let closes = async || visitor.get(&format!("{}/draw", queue.path())).await.expect(200)["closes"].take();
+    shop::eventually("the close to move", TIMEOUT, async || closes().await.get(1).cloned()).await;
+    // A new guest makes the ledger delete idle ones.
+    people::guest(&visitor, "bea@example.net").await;
+    restart_at("+0");
+    cluster.json(&["cluster", "reset-time", "-o", "json"]).expect("it is reset");
+
+    assert_eq!((buyer.get("/user").await.status, chooser.get("/user").await.status), (200, 200));
+    let _ = staff.patch(&queue.path(), &json!({"closes_at": in_hours(23)})).await.problem(409, "wrong_state");
+    let _ = staff.patch(&queue.path(), &json!({"closes_at": announced})).await.expect(204);
+    assert_eq!(closes().await[2]["cause"], "clock_reset");
 }

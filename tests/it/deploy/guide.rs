@@ -96,12 +96,22 @@ async fn the_production_guide_leads_to_a_sold_ticket() {
     restore_elsewhere(folder);
 }
 
-/// Runs the restore of docs/backup.md on the operator's machine, where no file is at the path that the configurations name.
+/// Runs the restores of docs/backup.md on the operator's machine, where no file is at the path that the configurations name.
 fn restore_elsewhere(folder: &std::path::Path) {
     let laptop = folder.join("laptop");
     fs::create_dir(&laptop).expect("it is new");
     fs::rename(folder.join("arena"), laptop.join("arena")).expect("it is moved");
-    let mut restore = shell(&laptop, &shell_blocks("docs/backup.md")[0]);
-    restore.envs([("BOXOFFICE_GROUPS__EVENTS", "1"), ("BOXOFFICE_GROUPS__USERS", "1")]);
-    assert!(output(&mut restore).contains("for nodes [1, 2, 3]") && laptop.join("restored/n3/identity").exists());
+    let restore = |commands: &str| {
+        let mut restore = shell(&laptop, commands);
+        restore.envs([("BOXOFFICE_GROUPS__EVENTS", "1"), ("BOXOFFICE_GROUPS__USERS", "1")]);
+        assert!(output(&mut restore).contains("for nodes [1, 2, 3]") && laptop.join("restored/n3/identity").exists());
+    };
+    let [from_backup, _activate, from_one_node, from_all_nodes] = &shell_blocks("docs/backup.md")[..] else { panic!("four blocks") };
+    restore(from_backup);
+    let point_to_copies = r#"for n in 1 2 3; do sed -i.old "s|^data_dir.*|data_dir = 'data'|" arena/n$n/node.toml; done"#;
+    output(&mut shell(&laptop, &format!("rm -r restored && {point_to_copies}")));
+    for commands in [from_one_node, from_all_nodes] {
+        restore(commands);
+        output(&mut shell(&laptop, "rm -r restored rescue"));
+    }
 }

@@ -31,6 +31,7 @@ enum Fault {
     CutLeader,
     CutHalves,
     CutOneWay,
+    RefuseFollower,
     PowerInAWrite,
     SyncFails,
     WritesFail,
@@ -42,7 +43,7 @@ enum Fault {
 }
 
 /// More frequent faults are listed several times.
-const NETWORK: [Fault; 11] = [
+const NETWORK: [Fault; 12] = [
     Fault::Kill,
     Fault::Power,
     Fault::Power,
@@ -52,6 +53,7 @@ const NETWORK: [Fault; 11] = [
     Fault::CutLeader,
     Fault::CutHalves,
     Fault::CutOneWay,
+    Fault::RefuseFollower,
     Fault::PowerAll,
     Fault::HandOver,
 ];
@@ -201,6 +203,9 @@ impl Nemesis {
     }
 
     fn bring_down(&mut self, node: u64, how: Crash) {
+        if matches!(how, Crash::Kill) {
+            self.all().filter(|other| *other != node).for_each(|other| self.world.net.refuse(other, node));
+        }
         self.world.crash(node, how);
         let back_at = Instant::now() + Duration::from_millis(self.rng.range(5, 6000));
         self.down.insert(node, back_at);
@@ -296,6 +301,7 @@ impl Nemesis {
                 let (from, to) = if self.rng.per_mille(500) { (node, other) } else { (other, node) };
                 self.world.net.cut(from, to);
             }),
+            Fault::RefuseFollower => self.leader().filter(|to| *to != node).into_iter().for_each(|to| self.world.net.refuse(node, to)),
             Fault::HandOver => self.hand_over(node).await,
             Fault::ClockJumps => self.world.clocks[&node].set(self.ahead(node), 0),
             Fault::PowerInAWrite => self.world.disks[&node].crash_at(self.rng.range(1, 30)),

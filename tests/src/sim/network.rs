@@ -5,8 +5,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
+use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_raft::env::{Lane, PeerError, PeerReply, PeerRequest, PeerService, Peers};
 use parking_lot::Mutex;
+use tokio::sync::watch;
 use tokio::time::sleep;
 
 use super::rng::Rng;
@@ -33,6 +35,8 @@ struct State {
     cut: BTreeSet<(u64, u64)>,
     /// The directions in which requests for files and snapshots wait: from, to.
     stalled: BTreeSet<(u64, u64)>,
+    /// For each node, the peers that refuse its connections.
+    refusing: BTreeMap<u64, watch::Sender<BTreeSet<NodeId>>>,
     loss: u64,
     repeat: u64,
     delay_us: (u64, u64),
@@ -41,8 +45,8 @@ struct State {
 impl Net {
     /// A network without partitions.
     pub fn new(rng: Rng, trace: Trace, loss: u64, repeat: u64, delay_us: (u64, u64)) -> Self {
-        let (nodes, boots, cut) = (BTreeMap::new(), BTreeMap::new(), BTreeSet::new());
-        let state = Mutex::new(State { nodes, boots, resumed: BTreeMap::new(), cut, stalled: BTreeSet::new(), loss, repeat, delay_us });
+        let (nodes, boots, resumed, cut, stalled, refusing) = Default::default();
+        let state = Mutex::new(State { nodes, boots, resumed, cut, stalled, refusing, loss, repeat, delay_us });
         Self(Arc::new(Inner { rng, trace, state }))
     }
 
@@ -69,7 +73,14 @@ impl Net {
 
     /// Makes a node reachable.
     pub fn register(&self, node: u64, boot: u64, service: Arc<dyn PeerService>) {
-        self.0.state.lock().nodes.insert(node, (boot, service));
+        let mut state = self.0.state.lock();
+        state.nodes.insert(node, (boot, service));
+        state.refusing.values().for_each(|peers| _ = peers.send_if_modified(|peers| peers.remove(&NodeId(node))));
+    }
+
+    /// Refuses the connections of one node to another, until that one starts again or [`Net::heal`]. The other direction still works.
+    pub fn refuse(&self, from: u64, to: u64) {
+        self.0.state.lock().refusing.entry(from).or_default().send_if_modified(|peers| peers.insert(NodeId(to)));
     }
 
     /// Blocks messages in one direction.
@@ -91,6 +102,7 @@ impl Net {
         let mut state = self.0.state.lock();
         state.cut.clear();
         state.stalled.clear();
+        state.refusing.values().for_each(|peers| peers.send_modify(BTreeSet::clear));
         if permanently {
             (state.loss, state.repeat) = (0, 0);
         }
@@ -134,6 +146,10 @@ async fn lost(rng: &Rng, sent: bool) -> Result<PeerReply, PeerError> {
 
 #[async_trait]
 impl Peers for Port {
+    fn refusing(&self) -> watch::Receiver<BTreeSet<NodeId>> {
+        self.net.0.state.lock().refusing.entry(self.node).or_default().subscribe()
+    }
+
     async fn call(&self, lane: Lane, request: PeerRequest) -> Result<PeerReply, PeerError> {
         let (net, rng) = (&self.net, &self.net.0.rng);
         let (from, to) = (request.from().0, request.to().0);
@@ -144,6 +160,9 @@ impl Peers for Port {
             sleep(Duration::from_millis(20)).await;
         }
         net.travel().await;
+        if self.refusing().borrow().contains(&request.to()) {
+            return Err(PeerError::NotSent("connection refused".to_owned()));
+        }
         let service = net.0.state.lock().nodes.get(&to).cloned();
         let Some((boot, service)) = service.filter(|_| !net.loses(from, to)) else { return lost(rng, false).await };
         net.0.trace.note(&[from, to, u64::from(request.group().0), lane as u64]);

@@ -177,7 +177,8 @@ pub trait Membership: Send + Sync + 'static {
     /// Stops a node from voting and leading, or lets it take part again.
     async fn drain_member(&self, write: WriteContext, node: u64, drain: bool) -> BackendResult<Written<MemberView>>;
     /// Removes a node permanently. Refused if a group would lose its quorum.
-    async fn remove_member(&self, write: WriteContext, node: u64) -> BackendResult<Written<MemberView>>;
+    /// Without `force`, it is also refused while the node has the last copy of some data.
+    async fn remove_member(&self, write: WriteContext, node: u64, force: bool) -> BackendResult<Written<MemberView>>;
     /// Moves the leadership of a group to a node.
     async fn move_leader(&self, cx: Context, caller: Caller, group: u32, node: u64) -> BackendResult<()>;
     /// Distributes the leaders evenly. Returns the groups whose leader moved, with the new leaders.

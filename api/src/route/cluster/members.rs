@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use super::inspection::Group;
 use crate::backend::{Bootstrapped, Caller, ClusterStatus, Context, Invited, Joined, MemberView, WriteContext};
-use crate::endpoint::extract::{AnonymousWrite, Json, Path, PathParam, number};
+use crate::endpoint::extract::{AnonymousWrite, Json, Path, PathParam, Query, number};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{ADMIN, NO_SCOPE, OPERATE, OPERATOR, PUBLIC, Routes};
 use crate::http::check::Check;
@@ -73,7 +73,7 @@ pub fn routes(routes: &mut Routes) {
     routes
         .delete("/cluster/member/{id}", ADMIN, NO_SCOPE, remove)
         .summary("removeMember", "Remove a node")
-        .description("Cannot be undone. Also removes a node that is unreachable. Refused if a group would lose its quorum.")
+        .description("Cannot be undone. Also removes a node that is unreachable. Refused if a quorum or data would be lost.")
         .response(204, "The node is removed.")
         .header("Boxoffice-Revision", true)
         .problems(&[NotFound, WrongState]);
@@ -197,8 +197,19 @@ async fn undrain(State(app): State<App>, write: WriteContext, Path(node): Path<N
     Ok(JsonResponse::from(app.backend.drain_member(write, node.0, false).await?))
 }
 
-async fn remove(State(app): State<App>, write: WriteContext, Path(node): Path<NodeNumber>) -> HttpResult<NoContent> {
-    Ok(NoContent::written(&app.backend.remove_member(write, node.0).await?))
+#[derive(Deserialize, JsonSchema)]
+struct RemoveQuery {
+    /// Removes the node even if it has the last copy of images, join lists, archive files, or changes that a webhook waits for.
+    force: Option<bool>,
+}
+
+async fn remove(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(node): Path<NodeNumber>,
+    Query(query): Query<RemoveQuery>,
+) -> HttpResult<NoContent> {
+    Ok(NoContent::written(&app.backend.remove_member(write, node.0, query.force.unwrap_or(false)).await?))
 }
 
 async fn move_leader(

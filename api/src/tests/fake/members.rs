@@ -94,7 +94,7 @@ impl Membership for Fake {
         self.written(member(1, if drain { MemberState::Draining } else { MemberState::Active }))
     }
 
-    async fn remove_member(&self, _: WriteContext, node: u64) -> BackendResult<Written<MemberView>> {
+    async fn remove_member(&self, _: WriteContext, node: u64, _: bool) -> BackendResult<Written<MemberView>> {
         self.enter(&format!("remove_member {node}"))?;
         if node != 2 {
             let detail = format!("n{node} is needed");

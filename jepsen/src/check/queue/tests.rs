@@ -61,8 +61,12 @@ impl TestHistory {
     }
 
     fn verdict(self) -> Verdict {
+        self.verdict_with_clocks(false)
+    }
+
+    fn verdict_with_clocks(self, were_wrong: bool) -> Verdict {
         let (record, asked) = (self.record.clone(), json!({"event": 0, "commitment": hex(&sha256(&[&SECRET]))}));
-        check(&self.op("record", asked, Kind::Ok, record).ops)
+        check(&self.op("record", asked, Kind::Ok, record).ops, were_wrong)
     }
 
     /// The names of the anomalies, without duplicates.
@@ -157,8 +161,11 @@ fn a_queue_that_does_not_open_is_found() {
     assert!(joining().names().contains(&"queue_did_not_open".to_owned()));
     let restored = joining().with("/state/incarnation", json!(1));
     assert!(!restored.names().contains(&"queue_did_not_open".to_owned()), "people have more time to join after a restore");
-    let announced = |at: &str| joining().with("/draw/closes", json!([{"at": at}])).names().contains(&"queue_did_not_open".to_owned());
-    assert!(announced("2031-05-01T09:00:00Z") && !announced("2031-05-01T18:00:00Z"), "a close from the future stays");
+    for (hour, were_wrong, is_anomaly) in [("09", true, true), ("18", true, false), ("18", false, true)] {
+        let history = joining().with("/draw/closes", json!([{"at": format!("2031-05-01T{hour}:00:00Z")}]));
+        let found = history.verdict_with_clocks(were_wrong).anomalies.iter().any(|anomaly| anomaly.name == "queue_did_not_open");
+        assert_eq!(found, is_anomaly, "only wrong clocks excuse a close from the future");
+    }
     let waiting = TestHistory::new().with("/draw/draw", Value::Null).names();
     assert!(waiting.contains(&"queue_did_not_open".to_owned()), "{waiting:?}");
 }
@@ -200,6 +207,6 @@ fn a_person_with_two_ids_is_found() {
 
 #[test]
 fn a_queue_without_a_record_is_not_judged() {
-    assert_eq!(check(&TestHistory::new().ops).unknown.len(), 1);
-    assert_eq!(check(&[]).unknown.len(), 1);
+    assert_eq!(check(&TestHistory::new().ops, false).unknown.len(), 1);
+    assert_eq!(check(&[], false).unknown.len(), 1);
 }

@@ -7,7 +7,7 @@ use crate::seats::payments::pay::{Decision, wrong};
 use crate::seats::transaction::Transaction;
 use crate::time::{Millis, Timestamp};
 
-/// How often the close can move, except by restores.
+/// How often the close can move, except after restores and wrong clocks.
 const MOVES_MAX: usize = 32;
 
 /// An outage within this time before the close moves it.
@@ -74,13 +74,16 @@ impl Transaction<'_> {
         if queue.state() != QueueState::Joining {
             return Err(wrong("early joining has ended, and its list is final"));
         }
-        if closes_at <= queue.terms.closes_at.max(now) {
+        // Announcements by clocks that were ahead do not bind, once an operator has reset the time of the group.
+        let promised = queue.closes.iter().rfind(|close| close.at <= self.now.at);
+        if closes_at <= now || promised.is_some_and(|promised| closes_at < promised.closes_at) {
             return Err(wrong("early joining can only end later than was announced, and in the future"));
         }
-        if queue.closes.len() > MOVES_MAX {
+        let cause = if closes_at < queue.terms.closes_at { CloseCause::ClockReset } else { CloseCause::Postponed };
+        if cause == CloseCause::Postponed && queue.closes.len() > MOVES_MAX {
             return Err(wrong("the end of early joining has moved too often"));
         }
-        self.change_queue(|queue| queue.move_close(closes_at, CloseCause::Postponed, now));
+        self.change_queue(|queue| queue.move_close(closes_at, cause, now));
         Ok(())
     }
 

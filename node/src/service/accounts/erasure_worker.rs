@@ -83,6 +83,6 @@ async fn erase_due_guests(service: &Arc<Service>, group: GroupId) -> BackendResu
 
 /// Whether all of a guest's events are over for long enough.
 fn is_due(service: &Service, events: &[EventId]) -> bool {
-    let (catalog, now) = (service.replicas.catalog.read(), service.clock());
+    let (catalog, now) = (service.replicas.catalog.read(), service.retention_clock());
     events.iter().all(|&event| catalog.event(event).is_some_and(|event| closes_at(event).plus(service.accounts.guests_kept_for) <= now))
 }

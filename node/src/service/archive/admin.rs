@@ -89,7 +89,7 @@ impl Service {
     }
 
     /// The files that this node is known to lack.
-    pub(super) fn missing_files(&self) -> Vec<ListedFile> {
+    pub fn missing_files(&self) -> Vec<ListedFile> {
         let missing = self.archive.files.missing.lock().clone();
         let listed = |(id, event)| self.seats(event).ok()?.read().stubs().get(event)?.files().find(|listed| listed.id == id);
         missing.into_iter().filter_map(listed).collect()

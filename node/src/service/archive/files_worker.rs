@@ -60,7 +60,7 @@ fn is_due(id: ArchiveId, since: u64, until: u64) -> bool {
 /// Deletes the join lists that had not been deleted when their events were archived.
 async fn remove_join_lists(service: &Service, all: &[Stubs]) {
     let had_queue = all.iter().flat_map(Stubs::all).filter(|stub| stub.is_archived && stub.has_queue);
-    let events: Vec<_> = had_queue.map(|stub| stub.event).filter(|event| !service.keeps_list(*event)).collect();
+    let events: Vec<_> = had_queue.map(|stub| stub.event).filter(|event| service.may_delete_list(*event)).collect();
     let lists = Arc::clone(service.lists());
     if let Err(error) = blocking(move || events.into_iter().try_for_each(|event| lists.remove(event))).await {
         tracing::warn!(%error, "failed to delete the join list of an archived event");

@@ -16,7 +16,7 @@ use boxoffice_raft::group::Group;
 use futures::future::try_join_all;
 use tokio::sync::watch;
 
-use crate::changes::journal::{Gone, WHOLE};
+use crate::changes::journal::{Gone, JournalRows, WHOLE};
 use crate::service::Service;
 use crate::service::catalog::events::{check_role, invalid};
 
@@ -132,7 +132,7 @@ impl Service {
     ) -> BackendResult<Result<ChangeBatch, Gone>> {
         let mut stretch = ChangeBatch { items: Vec::new(), next: after, is_end: false };
         for _ in 0..READS_MAX {
-            let (rows, is_end) = match self.ask(cx, GroupId(after.group)).journal(stretch.next).await?.value {
+            let (rows, is_end) = match self.read_journal(cx, stretch.next).await? {
                 Ok(batch) => batch,
                 // Return what was found so far. The next call reports the error.
                 Err(_) if !stretch.items.is_empty() => return Ok(Ok(stretch)),
@@ -150,6 +150,23 @@ impl Service {
             }
         }
         Ok(Ok(stretch))
+    }
+
+    /// A node that started from a snapshot lacks older changes. They are gone only if every holder says so.
+    async fn read_journal(&self, cx: Context, after: ChangeId) -> BackendResult<JournalRows> {
+        let group = GroupId(after.group);
+        let mut result = match self.ask(cx, group).journal(after, false).await?.value {
+            Ok(rows) => return Ok(Ok(rows)),
+            gone => Ok(gone),
+        };
+        for node in self.settled_holders(group) {
+            match self.ask_node(cx, group, node).journal(after, true).await.map(|read| read.value) {
+                Ok(Ok(rows)) => return Ok(Ok(rows)),
+                Ok(Err(_)) => {}
+                Err(failure) => result = Err(failure),
+            }
+        }
+        result
     }
 
     /// Adds the matching changes of a row to `items`. Returns the number of the last change that was read.

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use boxoffice_api::backend::ChangeView;
+use boxoffice_api::backend::{BackendResult, ChangeView, Context};
 use boxoffice_api::changes::message::{GAP_KIND, gap_message, message};
 use boxoffice_api::changes::{event as event_of, kind};
 use boxoffice_cluster_config::groups::CATALOG;
@@ -25,8 +25,8 @@ use super::webhooks::scope_of;
 use crate::changes::journal::Gone;
 use crate::changes::webhooks::Sent;
 use crate::new_id;
-use crate::service::Service;
 use crate::service::workers::{PAUSE, context, leads, write};
+use crate::service::{Service, with_half_the_time};
 
 /// Pause between rounds, so that changes gather.
 const ROUND_PAUSE: Duration = Duration::from_millis(20);
@@ -75,6 +75,24 @@ fn due(service: &Service, group: GroupId) -> Vec<(Arc<Webhook>, Arc<WebhookCurso
     hooks.all().filter(|hook| hook.active).filter_map(cursor).filter(|(_, cursor)| is_due(cursor.next_try, now)).collect()
 }
 
+/// The webhooks that wait for changes of a group from before this node's journal. A cursor that is only behind changes of no interest is
+/// moved past them, because its webhook would get a gap later.
+pub async fn waiting_for_others(service: &Service, cx: Context, group: GroupId) -> BackendResult<Vec<WebhookId>> {
+    let (hooks, mut waiting) = (service.replicas.catalog.read().webhooks().clone(), Vec::new());
+    let oldest = service.ask(cx, group).journal_range().await?.value.0;
+    for hook in hooks.all().filter(|hook| hook.active) {
+        let Some(from) = hooks.cursor(hook.id, group.0).map(|cursor| cursor.after).filter(|after| *after < oldest) else { continue };
+        match service.read_batch(with_half_the_time(cx), from, &scope_of(hook), 1).await {
+            Ok(Ok(batch)) if batch.items.is_empty() && batch.next >= oldest => {
+                let report = WebhookReport { webhook: hook.id, from, to: batch.next, deliveries: Vec::new(), next_try: None };
+                write::<CatalogLedger>(service, CATALOG, &CatalogCommand::Webhook(WebhookCommand::Report(report))).await?;
+            }
+            _ => waiting.push(hook.id),
+        }
+    }
+    Ok(waiting)
+}
+
 /// Whether a retry is due. A time beyond the longest pause was recorded while clocks were ahead, so it is due, too.
 fn is_due(next_try: Timestamp, now: Timestamp) -> bool {
     next_try <= now || next_try > now.plus(Millis(PAUSE_MS_MAX))
@@ -113,7 +131,7 @@ impl Dispatcher {
                 self.advance_cursor(&stretch.items, results, stretch.next).await;
             }
             Ok(Err(gone)) => self.deliver_gap(gone).await,
-            // The catalog could not confirm who owns an event.
+            // A node that may have the changes does not respond.
             Err(_) => tokio::time::sleep(PAUSE).await,
         }
     }

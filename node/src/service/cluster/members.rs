@@ -1,6 +1,6 @@
 //! The members of the cluster, as the catalog's registry stores them. `members_worker` then changes the groups accordingly.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
@@ -120,7 +120,7 @@ impl Membership for Service {
         self.moved_member(cx, caller, command).await
     }
 
-    async fn remove_member(&self, write: WriteContext, node: u64) -> BackendResult<Written<MemberView>> {
+    async fn remove_member(&self, write: WriteContext, node: u64, force: bool) -> BackendResult<Written<MemberView>> {
         let WriteContext { cx, caller, request } = write;
         check_role(caller, Role::Admin)?;
         self.fresh(Context { freshness: Freshness::Linearizable, ..cx }, CATALOG).await?;
@@ -128,6 +128,12 @@ impl Membership for Service {
         // A request to remove a removed node may be a retry, which gets the first reply.
         if known.is_some_and(|state| !matches!(state, MemberState::Removed | MemberState::Invited)) {
             self.check_removable(cx, node).await?;
+            let last = if force { BTreeSet::new() } else { self.last_copies(cx, NodeId(node)).await? };
+            if let Some(first) = last.first() {
+                let more = if last.len() > 1 { format!(", and of {} more items", last.len() - 1) } else { String::new() };
+                let advice = "Keep it running and try again later, or accept the loss with --force";
+                return Err(wrong_state(self.groups.get(&CATALOG), format!("n{node} may have the last copy of {first}{more}. {advice}")));
+            }
         }
         self.moved_member(cx, caller, MemberCommand::Remove { request, node, groups: self.group_count() }).await
     }

@@ -2,6 +2,7 @@
 
 mod cluster_status;
 mod inspection;
+mod last_copies;
 mod levels;
 pub mod levels_worker;
 pub mod members;
@@ -10,6 +11,7 @@ mod metrics;
 mod new_replicas;
 pub mod readiness;
 pub mod registry;
+mod retention;
 mod status;
 
 use std::sync::Arc;
@@ -30,11 +32,12 @@ pub struct State {
     shared_files: SharedFiles,
     /// What the current membership change waits for, on the leader of the catalog.
     settling: Mutex<Option<String>>,
+    retention: Mutex<retention::RetentionClock>,
 }
 
 impl State {
     pub fn new(name: ClusterName, founders: Vec<Founder>, certificates: Arc<Certificates>, shared_files: SharedFiles) -> Self {
-        Self { name, founders, certificates, shared_files, settling: Mutex::default() }
+        Self { name, founders, certificates, shared_files, settling: Mutex::default(), retention: Mutex::default() }
     }
 
     pub fn name(&self) -> &ClusterName {

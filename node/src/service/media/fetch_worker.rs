@@ -3,20 +3,23 @@
 
 use std::collections::HashSet;
 use std::sync::Arc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use boxoffice_ledger::ids::{EventId, MediaHash};
 
 use crate::service::Service;
+use crate::service::workers::PAUSE;
 
-/// How often the whole catalog is checked.
+/// How often the whole catalog is checked. It is also checked when the members change, such as when this node has joined.
 const EVERY: Duration = Duration::from_secs(60);
 /// Events that are read under one lock of the catalog.
 const EVENTS_AT_ONCE: usize = 500;
 
 pub async fn run(service: Arc<Service>) {
     let mut here: HashSet<MediaHash> = HashSet::new();
+    let members = || service.replicas.catalog.read().members().revision();
     loop {
+        let before = members();
         let mut last = Some(EventId(0));
         while let Some(after) = last {
             let images: Vec<MediaHash>;
@@ -28,7 +31,10 @@ pub async fn run(service: Arc<Service>) {
             }
             tokio::task::yield_now().await;
         }
-        tokio::time::sleep(EVERY).await;
+        let ended = Instant::now();
+        while ended.elapsed() < EVERY && members() == before {
+            tokio::time::sleep(PAUSE).await;
+        }
     }
 }
 

@@ -2,6 +2,7 @@
 
 pub mod fetch_worker;
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -48,6 +49,19 @@ impl MediaLibrary for Service {
 }
 
 impl Service {
+    /// The images of events that this node still lacks, after fetching them until the deadline.
+    pub async fn missing_images(&self, deadline: Instant) -> Vec<MediaHash> {
+        let images: BTreeSet<MediaHash> = self.replicas.catalog.read().events().flat_map(|event| event.images.iter().copied()).collect();
+        let (library, mut missing) = (&self.media.library, Vec::new());
+        for image in images {
+            if library.lacks(image).await {
+                let _ = tokio::time::timeout_at(deadline.into(), library.ensure(image)).await;
+                missing.extend(library.lacks(image).await.then_some(image));
+            }
+        }
+        missing
+    }
+
     /// Refuses images that were not uploaded, so that an event never refers to a missing image.
     pub(super) async fn check_images(&self, images: &[MediaHash]) -> BackendResult<()> {
         for (place, image) in images.iter().enumerate() {

@@ -49,6 +49,11 @@ impl Service {
                 "Webhooks of the payment provider that this node received",
                 labelled("result", webhooks.map(|(result, count)| (result, count.load(Relaxed)))),
             ),
+            Metric::counter(
+                "unsold_refunds_failed",
+                "Reports that a payment without tickets, such as that of an order lost by a restore, could not be refunded",
+                events.unsold_refunds_failed.load(Relaxed),
+            ),
             Metric::counter("payment_events", "Events that were read from the provider's list", events.listed.load(Relaxed)),
             Metric::gauge("payment_events_age_seconds", "Time since that list was read to its end, on the catalog's leader; else 0", age),
         ]);

@@ -83,6 +83,11 @@ impl Service {
             None => self.payments.provider.payment(&event.reference).await?.map(|payment| payment.origin),
         };
         let Some(origin) = origin else { return Ok(()) };
+        if let Subject::Refund(RefundReport { state: RefundState::Failed, refund: Some(refund), code, .. }) = &event.about
+            && refund.0 == origin.attempt.0
+        {
+            self.report_unsold_refund(origin, &event.reference, code);
+        }
         let Some(mut known) = self.known_attempt(origin).await? else { return Ok(()) };
         if known.attempt.reference.is_empty() {
             let age = known.now.since(known.attempt.begun);
@@ -118,6 +123,12 @@ impl Service {
             AttemptState::Failed | AttemptState::Voided | AttemptState::CaptureFailed => Ok(()),
             _ => Err(RetryReason::NoResponse),
         }
+    }
+
+    /// No order records the refund of a payment without tickets, so its failure goes to the operators.
+    pub(super) fn report_unsold_refund(&self, origin: Origin, reference: &str, code: &str) {
+        self.payments.event_stats.unsold_refunds_failed.fetch_add(1, Relaxed);
+        tracing::error!(order = %origin.order, reference, code, "a payment without tickets could not be refunded");
     }
 
     /// Records a refund or a dispute, unless the order has it already.

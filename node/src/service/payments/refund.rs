@@ -182,8 +182,7 @@ impl Service {
         }
     }
 
-    /// Refunds what is left of a captured payment without tickets. No order records this, so a failure is only logged, and shown by
-    /// `boxoffice check payments`.
+    /// Refunds what is left of a captured payment without tickets.
     async fn refund_unsold(&self, origin: Origin, reference: &str, captured: Money) -> Result<bool, NoResponse> {
         let (id, reports) = (RefundId(origin.attempt.0), self.payments.provider.refunds(reference).await?);
         let refunded: u64 = reports.iter().filter(|report| report.state != RefundState::Failed).map(|report| report.amount).sum();
@@ -196,7 +195,7 @@ impl Service {
         match sent {
             Refunding::Undecided => return Ok(false),
             Refunding::Refused(code) | Refunding::Created(RefundReport { state: RefundState::Failed, code, .. }) => {
-                tracing::error!(order = %origin.order, reference, code, "a payment without tickets could not be refunded");
+                self.report_unsold_refund(origin, reference, &code);
             }
             Refunding::Created(_) => {}
         }

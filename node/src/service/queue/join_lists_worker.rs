@@ -6,12 +6,14 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
+use boxoffice_api::backend::BackendResult;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::merkle::{TILE, Tree};
+use boxoffice_ledger::seats::EventSale;
 
 use crate::process::blocking::blocking;
-use crate::queue::join_list::{JoinList, tile_name};
+use crate::queue::join_list::{JoinList, is_kept, tile_name};
 use crate::service::Service;
 
 const EVERY: Duration = Duration::from_secs(1);
@@ -72,6 +74,21 @@ async fn complete_all(service: &Service) {
     }
 }
 
+impl Service {
+    /// Whether the join list of an event is no longer kept, even if clocks are ahead.
+    pub fn may_delete_list(&self, event: EventId) -> bool {
+        self.replicas.catalog.read().event(event).is_some_and(|event| !is_kept(event, self.retention_clock()))
+    }
+
+    /// The events of a group whose join lists are kept, and not complete on this node.
+    pub fn incomplete_lists(&self, group: GroupId) -> BackendResult<Vec<EventId>> {
+        let counts = |sale: &EventSale| Some((sale.id(), sale.queue()?.list().count())).filter(|(_, count)| *count > 0);
+        let queues: Vec<(EventId, u64)> = self.seat_ledger(group)?.read().events().filter_map(counts).collect();
+        let is_missing = |&(event, count): &(EventId, u64)| self.keeps_list(event) && !self.lists().is_complete(event, count);
+        Ok(queues.into_iter().filter(is_missing).map(|(event, _)| event).collect())
+    }
+}
+
 /// The events that have a queue, each with its group.
 fn queues(service: &Service) -> Vec<(GroupId, EventId)> {
     let mut all = Vec::new();
@@ -93,6 +110,9 @@ async fn complete_list(
 ) -> io::Result<bool> {
     let lists = Arc::clone(service.lists());
     if !is_kept {
+        if !service.may_delete_list(event) {
+            return Ok(false);
+        }
         blocking(move || lists.remove(event)).await?;
         return Ok(true);
     }

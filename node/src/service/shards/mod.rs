@@ -20,7 +20,7 @@ use boxoffice_api::backend::{
     BackendResult, Context, Failure, ForwardedRequest, ForwardedResponse, Freshness, Headers, Metric, Owner, Shards,
 };
 use boxoffice_api::server::api::Api;
-use boxoffice_cluster_config::ids::GroupId;
+use boxoffice_cluster_config::ids::{GroupId, NodeId};
 use boxoffice_ledger::ids::{EventId, UserId};
 use boxoffice_ledger::model::members::MemberState;
 use boxoffice_raft::peers::calls::{Answer, Holder};
@@ -56,6 +56,8 @@ pub struct Ask<'a> {
     service: &'a Service,
     cx: Context,
     group: GroupId,
+    /// The holder that must answer; `None` = any.
+    node: Option<NodeId>,
 }
 
 /// A query that has reached a holder of its group.
@@ -86,7 +88,12 @@ pub fn by_group<T>(items: impl IntoIterator<Item = T>, group_of: impl Fn(&T) -> 
 impl Service {
     /// Starts a query. Its answer is as fresh as the context requires, and fails with `NoQuorum` if no holder responds.
     pub fn ask(&self, cx: Context, group: GroupId) -> Ask<'_> {
-        Ask { service: self, cx, group }
+        Ask { service: self, cx, group, node: None }
+    }
+
+    /// Starts a query to one holder, about something that is not replicated.
+    pub fn ask_node(&self, cx: Context, group: GroupId, node: NodeId) -> Ask<'_> {
+        Ask { service: self, cx, group, node: Some(node) }
     }
 
     /// Starts a query to the group of an event.
@@ -195,11 +202,11 @@ impl Local<'_> {
 
 #[async_trait]
 impl Holder for Service {
-    /// A node that is joining may lack data, and one that is removed may stop getting it.
+    /// A node that is joining may lack data, and one that is removed may stop getting it. One that is drained is the last choice.
     fn accepts(&self, group: GroupId, insists: bool) -> bool {
         let Some(handle) = self.groups.get(&group).filter(|_| !self.raft.is_stopping()) else { return false };
         let is_member = match self.replicas.catalog.read().members().get(self.node.0) {
-            Some(member) => matches!(member.state, MemberState::Active | MemberState::Draining),
+            Some(member) => member.state == MemberState::Active || (member.state == MemberState::Draining && insists),
             None => self.cluster.is_founder(),
         };
         is_member && (handle.age_ms() <= READY_AGE_MS || (insists && of_replica(&handle.status()).is_ok()))

@@ -28,6 +28,7 @@ use prost::Message;
 use super::Local;
 use super::wire::Streamed;
 use crate::backup::chain::{Snapshot, Source};
+use crate::changes::journal::JournalRows;
 use crate::process::blocking::blocking;
 use crate::service::cluster::members::membership_failure;
 use crate::service::{Service, context_of_system, propose_failure};
@@ -130,10 +131,22 @@ impl Local<'_> {
         self.done(ahead_us)
     }
 
-    pub(super) async fn journal(self, after: ChangeId) -> BackendResult<Read<Result<(Vec<JournalRow>, bool), Option<ChangeId>>>> {
-        let (applied, feed) = (self.service.group(self.group)?.applied(), Arc::clone(&self.service.feed));
-        let read = tokio::task::spawn_blocking(move || feed.journal().read(after, applied, JOURNAL_BYTES)).await;
-        self.done(read.map_err(|_| Failure::Overloaded(1_000))?.map(|batch| (batch.rows, batch.is_end)).map_err(|gone| gone.oldest))
+    pub(super) async fn journal(self, after: ChangeId, marks_end: bool) -> BackendResult<Read<JournalRows>> {
+        let (group, applied, feed) = (self.group, self.service.group(self.group)?.applied(), Arc::clone(&self.service.feed));
+        let read = move || {
+            let is_complete = marks_end && feed.journal().flush(group);
+            let mut batch = feed.journal().read(after, applied, JOURNAL_BYTES).map_err(|gone| gone.oldest)?;
+            if is_complete && batch.is_end && applied > batch.rows.last().map_or(after.index, |row| row.index) {
+                batch.rows.push(JournalRow { index: applied, at: Default::default(), changes: Vec::new(), digest: None });
+            }
+            Ok((batch.rows, batch.is_end))
+        };
+        self.done(tokio::task::spawn_blocking(read).await.map_err(|_| Failure::Overloaded(1_000))?)
+    }
+
+    pub(super) async fn missing_copies(self) -> BackendResult<Read<Vec<String>>> {
+        self.position().await?;
+        self.done(Box::pin(self.service.missing_copies(self.cx, self.group)).await?)
     }
 
     pub(super) async fn journal_range(self) -> BackendResult<Read<(ChangeId, ChangeId)>> {

@@ -8,7 +8,6 @@ use boxoffice_ledger::command::Delivery;
 use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, Request, SessionId, TicketId, UserId};
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::change::ChangeId;
-use boxoffice_ledger::model::journal::JournalRow;
 use boxoffice_ledger::model::merkle::Tree;
 use boxoffice_ledger::model::orders::Order;
 use boxoffice_ledger::model::ticket_types::TicketType;
@@ -25,6 +24,7 @@ use super::of_groups::{GroupMembers, SnapshotHead};
 use super::of_users::{AccountState, Contact, MailError, TokenState};
 use super::wire::{self, Streamed};
 use super::{Ask, Local, WireHeaders, WireResponse};
+use crate::changes::journal::JournalRows;
 use crate::cluster::inspect::check::{Compared, Expected};
 use crate::service::Service;
 use crate::service::payments::reconcile::StepOutcome;
@@ -35,8 +35,8 @@ macro_rules! queries {
         impl Ask<'_> {$(
             $(#[$doc])*
             pub async fn $name(self, $($argument: $type),*) -> BackendResult<$reply> {
-                let Self { service, cx, group } = self;
-                if service.has_group(group) {
+                let Self { service, cx, group, node } = self;
+                if service.has_group(group) && node.is_none_or(|node| node == service.node) {
                     return Local { service, cx, group }.$name($($argument),*).await;
                 }
                 // Without the box, the futures of all local queries would be large enough for it.
@@ -80,8 +80,8 @@ queries! {
     8 fn rebalance() -> Read<Option<u64>>;
     /// Sets the group's time back if it is ahead. Returns by how many microseconds.
     9 fn reset_time() -> Read<u64>;
-    /// Rows of the change journal after a position, and whether they are the newest. If they are gone: where the journal starts.
-    10 fn journal(after: ChangeId) -> Read<Result<(Vec<JournalRow>, bool), Option<ChangeId>>>;
+    /// The change journal after a position. With `marks_end`, the newest rows are followed by an empty one at the last applied entry.
+    10 fn journal(after: ChangeId, marks_end: bool) -> Read<JournalRows>;
     /// The positions before the oldest change in the journal, and after the newest.
     11 fn journal_range() -> Read<(ChangeId, ChangeId)>;
     /// The digest of the state at the revision, if the replica still has it.
@@ -90,6 +90,8 @@ queries! {
     13 fn snapshot() -> Streamed<Option<SnapshotHead>>;
     /// Index, term, node and payload of log entries from `first` on, up to the revision of the context. `None` if they are purged.
     14 fn entries(first: u64, end: u64, bytes_max: usize) -> Read<Option<Vec<(u64, u64, u64, ByteVec)>>>;
+    /// What the group needs outside its ledger, and this holder does not have; for people.
+    15 fn missing_copies() -> Read<Vec<String>>;
 
     20 fn token_state(user: UserId, version: u32, session: Option<SessionId>) -> Read<TokenState>;
     21 fn account(user: UserId) -> Read<AccountState>;

@@ -138,13 +138,13 @@ impl From<WireFailure> for Failure {
 impl Ask<'_> {
     /// Sends a query to a holder. One that must run only `once` is not sent to another holder if its answer is lost.
     pub(super) async fn send<R: Reply>(self, number: u16, once: bool, arguments: impl Value) -> BackendResult<R> {
-        let Self { service, cx, group } = self;
+        let Self { service, cx, group, node } = self;
         let left_ms = cx.deadline.saturating_duration_since(Instant::now()).as_millis() as u64;
         let revisions = (cx.freshness != Freshness::Linearizable).then(|| cx.freshness.at_least().map(to_wire).collect());
         let context: WireContext = (left_ms, revisions, cx.request.halves());
         let request = [encode(&(number, context)), encode(&arguments)].concat();
         let lost = || if once { Failure::Unknown } else { Failure::NoQuorum(1000) };
-        let Answer { first, more } = match service.raft.calls().call(group, request.into(), !once, cx.deadline.into()).await {
+        let Answer { first, more } = match service.raft.calls().call(group, node, request.into(), !once, cx.deadline.into()).await {
             Ok(answer) => answer,
             Err(CallFailure::NoHolder) => return Err(Failure::NoQuorum(1000)),
             Err(CallFailure::Lost) => return Err(lost()),

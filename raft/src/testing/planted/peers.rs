@@ -30,6 +30,10 @@ pub struct PlantedPeers(pub Arc<dyn Peers>);
 
 #[async_trait]
 impl Peers for PlantedPeers {
+    fn refusing(&self) -> tokio::sync::watch::Receiver<std::collections::BTreeSet<boxoffice_cluster_config::ids::NodeId>> {
+        self.0.refusing()
+    }
+
     async fn call(&self, lane: Lane, request: PeerRequest) -> Result<PeerReply, PeerError> {
         match &request.0.body {
             Some(Body::ReadIndex(_)) if has("stale-reads") => {

@@ -111,7 +111,7 @@ impl Operator {
             // Each attempt has a new key, because a refusal is repeated for the old one.
             let write = WriteContext { cx: context(rng, Freshness::Local), caller: members::admin(), request: fresh_request(rng) };
             if let Some(asked) = rng.pick(&world.up()) {
-                let removed = world.ask(asked, |backend| async move { backend.remove_member(write, node).await.map(drop) }).await;
+                let removed = world.ask(asked, |backend| async move { backend.remove_member(write, node, false).await.map(drop) }).await;
                 world.trace.log(|| format!("node {asked} is asked to remove node {node}: {removed:?}"));
             }
             sleep(PAUSE * 3).await;

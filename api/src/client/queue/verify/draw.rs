@@ -41,9 +41,11 @@ fn history_error(draw: &QueueDraw) -> Option<String> {
     if draw.closes.first().is_none_or(|first| (first.cause, first.joined) != (CloseCause::Created, 0)) {
         return Some("the close and the commitment were not announced before anyone joined".into());
     }
-    for (before, next) in draw.closes.iter().zip(draw.closes.iter().skip(1)) {
+    for (place, (before, next)) in draw.closes.iter().zip(draw.closes.iter().skip(1)).enumerate() {
         let at = Rfc3339(next.at);
-        if next.closes_at < before.closes_at {
+        // Only an announcement that is dated in the future can be taken back.
+        let promised = draw.closes[..=place].iter().rfind(|close| next.cause != CloseCause::ClockReset || close.at <= next.at);
+        if promised.is_some_and(|promised| next.closes_at < promised.closes_at) {
             return Some(format!("at {at}, the close moved to an earlier time"));
         }
         if next.commitment != before.commitment && (next.cause != CloseCause::Restored || draw.incarnation == 0) {

@@ -182,6 +182,7 @@ fn a_steered_draw_is_found() {
         (|record| record.draw.closes.clear(), "not announced before anyone joined"),
         (|record| record.draw.closes[0].joined = 1, "not announced before anyone joined"),
         (|record| record.draw.closes[0].closes_at = CLOSED, "moved to an earlier time"),
+        (|record| (record.draw.closes[0].closes_at, record.draw.closes[1].cause) = (CLOSED, CloseCause::ClockReset), "an earlier time"),
         (|record| record.draw.closes[0].commitment = SECRET, "changed without a restore"),
         (|record| record.draw.closes_at.0 -= 1, "not the one that was announced last"),
         (|record| record.draw.closes[1].joined = 31, "after the list was closed"),
