@@ -203,6 +203,12 @@ groups:
       severity: warn
     annotations:
       summary: "buyers lack money because their refunds failed"
+  - alert: BoxofficeCardTesting
+    expr: sum(increase(boxoffice_payments_blocked_total[10m])) > 10
+    labels:
+      severity: warn
+    annotations:
+      summary: "payments are blocked after many declines: somebody may be testing stolen cards"
   - alert: BoxofficeDispute
     expr: max(boxoffice_disputes_open) > 0
     labels:

@@ -58,7 +58,7 @@ pub fn request_head(bytes: &[u8]) -> bool {
     if let Ok(Some(key)) = key {
         assert!((1..=255).contains(&key.len()));
     }
-    let _ = authenticate::cookie(&parts.headers, "session");
+    let _ = authenticate::prefixed_cookie(&parts.headers, "", "session");
     let query = extract::check_query(&parts.uri, &["limit", "cursor", "q", "from", "to", "city"]);
     key.is_ok() && query.is_ok() && extract::requested_freshness(&parts.headers, parts.uri.query()).is_ok()
 }

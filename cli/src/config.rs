@@ -61,7 +61,7 @@ fn check(path: &std::path::Path) -> anyhow::Result<ExitCode> {
     for exposed in boxoffice_node::process::permissions::exposed(&config) {
         eprintln!("note: {exposed}, so other users have access: run chmod go= on it");
     }
-    if let Some(warning) = boxoffice_node::check_beacon(&config.beacon)? {
+    for warning in boxoffice_node::check_beacon(&config.beacon)?.into_iter().map(String::from).chain(config.limits.warnings()) {
         eprintln!("note: {warning}");
     }
     boxoffice_node::backup::location::Location::of_config(&config.backup, &config.data_dir)?;

@@ -1,4 +1,4 @@
-//! How long accounts are kept.
+//! How long accounts are kept, and how staff log in.
 
 use serde::{Deserialize, Serialize};
 
@@ -8,11 +8,13 @@ use serde::{Deserialize, Serialize};
 pub struct Accounts {
     /// A guest is erased this many days after the doors of their last event have closed.
     pub erase_guests_after_days: u16,
+    /// Whether coordinators, operators and admins have their rights only with a second factor.
+    pub require_second_factor: bool,
 }
 
 impl Default for Accounts {
     /// Banks accept most disputes for 120 days.
     fn default() -> Self {
-        Self { erase_guests_after_days: 180 }
+        Self { erase_guests_after_days: 180, require_second_factor: true }
     }
 }

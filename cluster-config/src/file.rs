@@ -46,9 +46,6 @@ pub struct Config {
     /// Origins of other sites whose pages may call this cluster with an access token, such as `https://shop.example`.
     #[serde(default)]
     pub allowed_origins: Vec<String>,
-    /// Whether all coordinators work for one organiser, and so manage all events, venues and performers; the same on every node.
-    #[serde(default)]
-    pub single_organiser: bool,
     /// The founders of the cluster. Nodes that join later are not listed here, but find the cluster through the founders.
     pub members: Vec<Member>,
     /// Numbers of groups. They are the same on every node, and fixed when the cluster is created.
@@ -184,10 +181,21 @@ impl Default for Limits {
 }
 
 impl Limits {
+    /// A warning for each trusted network that includes strangers.
+    pub fn warnings(&self) -> Vec<String> {
+        let all = self.trusted().into_iter().flat_map(|(name, networks)| networks.iter().map(move |text| (name, text)));
+        let wide = all.filter(|(_, text)| Network::parse(text).is_some_and(|network| network.is_too_wide()));
+        wide.map(|(name, text)| format!("limits.{name} trusts {text}, which includes strangers: list only your own addresses")).collect()
+    }
+
+    fn trusted(&self) -> [(&'static str, &Vec<String>); 3] {
+        [("proxies", &self.proxies), ("exempt", &self.exempt), ("metrics_readers", &self.metrics_readers)]
+    }
+
     /// All mistakes in the section.
     fn errors(&self) -> Vec<String> {
         let mut found = Vec::new();
-        for (name, networks) in [("proxies", &self.proxies), ("exempt", &self.exempt), ("metrics_readers", &self.metrics_readers)] {
+        for (name, networks) in self.trusted() {
             let wrong = networks.iter().filter(|text| Network::parse(text).is_none());
             found.extend(wrong.map(|text| format!("limits.{name}: {text:?}: write an IP address, or a network such as 10.0.0.0/8")));
         }

@@ -10,6 +10,14 @@ pub struct Network {
 }
 
 impl Network {
+    /// Whether it is larger than any one site's: more than a /8 of IPv4 or a /16 of IPv6, and not a private range.
+    pub fn is_too_wide(&self) -> bool {
+        match self.base {
+            IpAddr::V4(_) => self.bits < 8,
+            IpAddr::V6(base) => self.bits < if base.is_unique_local() || base.is_unicast_link_local() { 7 } else { 16 },
+        }
+    }
+
     /// Parses `address/bits`, or an address alone.
     pub fn parse(text: &str) -> Option<Self> {
         let (base, bits) = match text.split_once('/') {
@@ -39,6 +47,14 @@ impl Network {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn networks_that_cover_strangers_are_too_wide() {
+        for (text, is_wide) in [("0.0.0.0/0", true), ("128.0.0.0/1", true), ("2000::/3", true), ("10.0.0.0/8", false), ("fc00::/7", false)]
+        {
+            assert_eq!(Network::parse(text).unwrap().is_too_wide(), is_wide, "{text}");
+        }
+    }
 
     #[test]
     fn networks_contain_their_addresses() {

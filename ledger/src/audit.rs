@@ -13,9 +13,9 @@ use crate::ids::UserId;
 use crate::snapshot::FrameWriter;
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
-use strum::{IntoStaticStr, VariantNames};
+use strum::{EnumString, IntoStaticStr, VariantNames};
 
-/// The most entries that a group keeps.
+/// The most entries that a trail keeps.
 pub const ENTRIES_MAX: usize = 10_000;
 
 /// The longest object, detail and address, in bytes. Longer texts are truncated.
@@ -119,6 +119,92 @@ pub enum AuditAction {
     /// An operator activated a restored cluster.
     #[n(44)]
     RestoreActivated,
+    /// A member of the staff logged in.
+    #[n(60)]
+    LoggedIn,
+    /// A wrong password or code was tried for an account.
+    #[n(61)]
+    LogInFailed,
+    /// The owner set up a second factor, or an admin removed it.
+    #[n(62)]
+    SecondFactorChanged,
+    /// An admin suspended an account, or ended that.
+    #[n(63)]
+    SuspensionChanged,
+}
+
+/// A group has several trails, so that what is easy to repeat displaces no decisions, and customers displace nothing about staff.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, IntoStaticStr, VariantNames)]
+#[strum(serialize_all = "snake_case")]
+pub enum Trail {
+    /// Decisions about roles, events, refunds and nodes.
+    Done,
+    /// What all staff can repeat at will: log-ins, changes of their own accounts, sales at the counter, undone scans, exports.
+    Staff,
+    /// What customers did to their own accounts, and failed log-ins to these.
+    Customers,
+    /// Requests that were denied.
+    Denied,
+}
+
+impl AuditAction {
+    /// The trail of an action in the catalog or in a group of events.
+    pub(crate) fn trail(self) -> Trail {
+        if matches!(self, Self::SoldInPerson | Self::ScanUndone | Self::DataExported) { Trail::Staff } else { Trail::Done }
+    }
+}
+
+/// All trails of a group.
+#[derive(Clone, Debug, Default)]
+pub struct Trails([Audit; 4]);
+
+impl Trails {
+    pub fn get(&self, trail: Trail) -> &Audit {
+        &self.0[trail as usize]
+    }
+
+    pub(crate) fn get_mut(&mut self, trail: Trail) -> &mut Audit {
+        &mut self.0[trail as usize]
+    }
+
+    /// The entries of all trails, oldest first.
+    pub fn entries(&self) -> Vec<&AuditEntry> {
+        let mut all: Vec<&AuditEntry> = self.0.iter().flat_map(|trail| trail.entries.iter()).collect();
+        all.sort_by_key(|entry| entry.at);
+        all
+    }
+
+    pub(crate) fn accumulator(&self) -> Accumulator {
+        let mut digest = Accumulator::default();
+        self.0.iter().for_each(|trail| digest.merge(trail.accumulator()));
+        digest
+    }
+
+    pub(crate) fn check(&self) -> Result<(), String> {
+        self.0.iter().try_for_each(Audit::check)
+    }
+
+    /// Writes the start of each trail that was ever used (kind `root`), and its entries (kind `entry`).
+    pub(crate) fn write_snapshot(&self, writer: &mut FrameWriter<'_>, root: u8, entry: u8) {
+        for (number, trail) in (0_u8..).zip(&self.0).filter(|(_, trail)| trail.entries.next_number() > 0) {
+            writer.record(root, &(number, Root { first: trail.entries.first_number(), hash: trail.root }));
+            trail.entries.iter().for_each(|one| writer.record(entry, &(number, one)));
+        }
+    }
+
+    pub(crate) fn read_root(&mut self, bytes: &[u8]) -> Result<(), CodecError> {
+        let (number, root) = codec::read_record(bytes)?;
+        self.numbered(number)?.restore_root(&root)
+    }
+
+    pub(crate) fn read_entry(&mut self, bytes: &[u8]) -> Result<(), CodecError> {
+        let (number, entry) = codec::read_record(bytes)?;
+        self.numbered(number)?.restore_entry(entry)
+    }
+
+    fn numbered(&mut self, number: u8) -> Result<&mut Audit, CodecError> {
+        self.0.get_mut(usize::from(number)).ok_or_else(|| CodecError::broken("an unknown audit trail"))
+    }
 }
 
 /// An entry of the audit trail.
@@ -228,21 +314,10 @@ impl Audit {
         }
     }
 
-    /// Writes the start of the trail (kind `root`) and its entries (kind `entry`). Writes nothing if no entry was ever added.
-    pub(crate) fn write_snapshot(&self, writer: &mut FrameWriter<'_>, root: u8, entry: u8) {
-        if self.entries.next_number() == 0 {
-            return;
-        }
-        writer.record(root, &Root { first: self.entries.first_number(), hash: self.root });
-        self.entries.iter().for_each(|one| writer.record(entry, one));
-    }
-
-    /// Restores the start of the trail.
-    pub(crate) fn read_root(&mut self, bytes: &[u8]) -> Result<(), CodecError> {
+    fn restore_root(&mut self, root: &Root) -> Result<(), CodecError> {
         if self.entries.next_number() > 0 {
             return Err(CodecError::broken("a duplicate start of the audit trail"));
         }
-        let root: Root = codec::read_record(bytes)?;
         if root.first > FIRST_MAX {
             return Err(CodecError::broken("an audit trail of invalid length"));
         }
@@ -251,9 +326,7 @@ impl Audit {
         Ok(())
     }
 
-    /// Restores an entry.
-    pub(crate) fn read_entry(&mut self, bytes: &[u8]) -> Result<(), CodecError> {
-        let mut entry: AuditEntry = codec::read_record(bytes)?;
+    fn restore_entry(&mut self, mut entry: AuditEntry) -> Result<(), CodecError> {
         entry.hash = chain_hash(&self.head, &entry);
         if entry.number != self.entries.next_number() {
             return Err(CodecError::broken("an audit entry out of order"));

@@ -64,7 +64,7 @@ async fn start(config: Config, stop: BoxFuture<'static, ()>) -> anyhow::Result<(
     for exposed in crate::process::permissions::exposed(&config) {
         tracing::warn!(%exposed, "other users have access: run chmod go= on it");
     }
-    if let Some(warning) = crate::queue::beacon::check(&config.beacon)? {
+    for warning in crate::queue::beacon::check(&config.beacon)?.into_iter().map(String::from).chain(config.limits.warnings()) {
         tracing::warn!("{warning}");
     }
     let door = reserve(&config.http).await.with_context(|| format!("cannot listen for HTTP on {}", config.http))?;

@@ -79,7 +79,7 @@ async fn a_killed_leader_leaves_no_gap_and_no_difference() {
     let group = cluster.group_of_event(&event);
     let leader = cluster.leader(group).await.expect("a leader");
     let receiver = Receiver::start(503).await.expect("a receiver");
-    let wanted = json!({"url": receiver.url(), "types": ["order.confirmed", "ticket.issued"]});
+    let wanted = json!({"url": receiver.url(), "types": ["order.confirmed", "ticket.issued"], "event": event});
     let hook = shop::id(&staff.post("/webhook", &wanted).await.expect(201));
     let urls: Vec<String> = (0..3).map(|step| cluster.url((leader - 1 + step) % 3 + 1)).collect();
     let operator = cluster.client(1, Role::Operator);
@@ -186,7 +186,7 @@ async fn expired_changes_are_reported_and_a_restart_keeps_the_others() {
 }
 
 #[tokio::test]
-async fn coordinators_see_their_own_events_only() {
+async fn coordinators_see_the_changes_of_all_events() {
     let (staff, other) = (coordinator(), coordinator());
     let (mine, theirs) = (shop::put_on_sale(&staff, &Terms::free(5)).await, shop::put_on_sale(&other, &Terms::free(5)).await);
     let somebody = buyer(2);
@@ -194,12 +194,12 @@ async fn coordinators_see_their_own_events_only() {
     shop::buy(&somebody, &theirs, 1).await;
     // Changes are ordered within a group. Those of one event can come from several groups, in any order.
     let seen = shop::eventually("the sale is told", TIMEOUT, async || {
-        let lines: Vec<Value> = read_all(&staff, "").await.iter().map(|line| parse(line)).collect();
+        let lines: Vec<Value> = read_all(&other, &format!("event={mine}")).await.iter().map(|line| parse(line)).collect();
         let kinds: BTreeSet<&str> = lines.iter().filter_map(|line| line["type"].as_str()).collect();
         ["event.published", "ticket.issued"].iter().all(|kind| kinds.contains(kind)).then_some(lines)
     })
     .await;
-    assert!(seen.iter().all(|line| line["event"] == mine.as_str() && line["data"].get("user").is_none()), "{seen:?}");
+    assert!(seen.iter().all(|line| line["event"] == mine.as_str()), "{seen:?}");
     let kinds: BTreeSet<&str> = seen.iter().filter_map(|line| line["type"].as_str()).collect();
     for kind in ["sale.state_changed", "seat.held", "seat.sold", "hold.active", "hold.converted", "order.confirmed"] {
         assert!(kinds.contains(kind), "{kind} is missing: {kinds:?}");
@@ -210,7 +210,6 @@ async fn coordinators_see_their_own_events_only() {
     })
     .await;
     assert!(orders.len() == 1 && parse(&orders[0])["data"]["user"].is_string(), "{orders:?}");
-    let _ = staff.get(&format!("/changes?event={theirs}")).await.problem(404, "not_found");
     let _ = somebody.get("/changes").await.problem(403, "forbidden");
     let _ = operator.get("/changes?group=77").await.problem(404, "not_found");
 }

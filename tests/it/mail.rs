@@ -252,22 +252,6 @@ async fn a_link_that_the_mail_server_refused_is_mailed_later() {
 }
 
 #[tokio::test]
-async fn a_guest_corrects_a_mistyped_address_and_gets_the_tickets() {
-    let event = shop::put_on_sale(&coordinator(), &Terms { name: "Carmen".into(), ..Terms::free(4).priced(900) }).await;
-    let (wrong, right) = (new_email("gsu"), new_email("gus"));
-    let visitor = cluster().anonymous_client(2);
-    let guest = as_person(&visitor, &visitor.post("/user/guest", &json!({"email": wrong})).await.expect(201));
-    shop::buy(&guest, &event, 0).await;
-    let link = people::link(cluster(), &wrong, "guest").await;
-    let session = guest.post("/user/email", &json!({"email": right})).await.expect(200);
-    let message = cluster().email_with(&right, "/#/guest/").await.expect("the tickets");
-    says(&message, &["Carmen", "Thursday, 1 May 2031, 21:30", "9.00 EUR", "Content-Type: image/png"]);
-    assert_eq!(shop::tickets(&as_person(&visitor, &session)).await.0.len(), 1);
-    // The link that was sent to the wrong address no longer works.
-    assert_eq!(visitor.post("/user/guest/open", &json!({"token": link})).await.status, 410);
-}
-
-#[tokio::test]
 async fn a_second_new_date_is_mailed_without_a_long_delay() {
     let (staff, visitor, email) = (coordinator(), cluster().anonymous_client(2), new_email("gus"));
     let event = shop::put_on_sale(&staff, &Terms::free(1)).await;

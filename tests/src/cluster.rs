@@ -143,7 +143,6 @@ impl Cluster {
                 tickets: TicketKeys::default(),
                 archive: options.archive,
                 accounts: options.accounts,
-                single_organiser: options.single_organiser,
                 changes: options.changes,
                 webhooks: Webhooks { allow_private: true },
                 beacon: Beacon { endpoints: drand::endpoints(), public_key: Some(drand::public_key()) },

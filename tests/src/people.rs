@@ -114,3 +114,15 @@ pub fn token(text: &str, kind: &str) -> Option<String> {
     let (_, rest) = text.split_once(&format!("/#/{kind}/"))?;
     Some(rest.split_whitespace().next()?.to_owned())
 }
+
+/// The code of a key from `POST /user/totp`, this many time steps from now.
+pub fn totp_code(key: &Value, steps: u64) -> String {
+    let generator = totp_rs::Totp::from_url(key["uri"].as_str().expect("a link")).expect("apps can read it");
+    generator.generate(std::time::UNIX_EPOCH.elapsed().expect("it is past").as_secs() + 30 * steps).to_string()
+}
+
+/// Sets up a second factor. Returns the session's new client, and the key.
+pub async fn enrol(person: &Client) -> (Client, Value) {
+    let key = person.post("/user/totp", &json!({"password": PASSWORD})).await.expect(200);
+    (as_person(person, &person.post("/user/totp/confirm", &json!({"code": totp_code(&key, 0)})).await.expect(200)), key)
+}

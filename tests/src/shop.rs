@@ -249,3 +249,14 @@ pub async fn eventually<T>(what: &str, timeout: Duration, mut ask: impl AsyncFnM
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
 }
+
+/// The events of the console's list that fit.
+pub async fn managed_events(staff: &Client, fits: impl Fn(&Value) -> bool) -> Vec<Value> {
+    let (mut found, mut cursor) = (Vec::new(), String::new());
+    loop {
+        let page = staff.get(&format!("/user/event?when=upcoming&limit=100{cursor}")).await.expect(200);
+        found.extend(page["data"].as_array().into_iter().flatten().filter(|event| fits(event)).cloned());
+        let Some(next) = page["next_cursor"].as_str() else { return found };
+        cursor = format!("&cursor={next}");
+    }
+}

@@ -156,6 +156,12 @@ pub enum Failure {
     EmailUnconfirmed,
     /// Wrong e-mail or password. The response does not reveal which one is wrong.
     BadCredentials,
+    /// The password is right, but the code of the second factor is missing.
+    SecondFactorRequired,
+    /// The code of the second factor is wrong, or was used before.
+    WrongCode,
+    /// The password is right, but an admin has suspended the account.
+    Suspended,
     /// Too many wrong passwords were tried for this address. Unknown devices have to wait.
     Guessed {
         /// End of the wait.
@@ -381,6 +387,30 @@ pub struct Account {
     pub role: Role,
     /// Increases when its access tokens are revoked.
     pub version: u32,
+    pub second_factor: SecondFactor,
+    pub is_suspended: bool,
+}
+
+/// Whether an account has a second factor.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr, strum::VariantNames)]
+#[strum(serialize_all = "snake_case")]
+pub enum SecondFactor {
+    Enabled,
+    /// It has none, and its role counts only with one.
+    Required,
+    None,
+}
+
+impl Account {
+    /// A customer or a guest who has just been created.
+    pub fn new(user: UserId, email: String, name: String, role: Role) -> Self {
+        Self { user, email, name, role, version: 0, second_factor: SecondFactor::None, is_suspended: false }
+    }
+
+    /// The role with which its sessions and API keys act.
+    pub fn rights(&self) -> Role {
+        if self.second_factor == SecondFactor::Required { Role::Customer } else { self.role }
+    }
 }
 
 /// The input for a new account.

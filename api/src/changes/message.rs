@@ -54,7 +54,6 @@ struct Places {
 
 impl ChangeData {
     fn new(view: &ChangeView) -> Self {
-        let of = |user: &UserId| view.with_user.then_some(Text(*user));
         match &view.change {
             Change::Sale { state, .. } => Self { state: Some(state.into_str()), ..Self::default() },
             Change::Price { level, change, .. } => {
@@ -69,14 +68,14 @@ impl ChangeData {
                 Self { area: Some(places), ..Self::default() }
             }
             Change::Hold { hold, user, state, .. } => {
-                Self { hold: Some(Text(*hold)), state: Some(state.into_str()), user: of(user), ..Self::default() }
+                Self { hold: Some(Text(*hold)), state: Some(state.into_str()), user: Some(Text(*user)), ..Self::default() }
             }
             Change::Order { order, user, state, .. } => {
-                Self { order: Some(Text(*order)), state: Some(state.into_str()), user: of(user), ..Self::default() }
+                Self { order: Some(Text(*order)), state: Some(state.into_str()), user: Some(Text(*user)), ..Self::default() }
             }
             Change::Refund { order, refund, .. } => Self { order: Some(Text(*order)), refund: Some(Text(*refund)), ..Self::default() },
             Change::Dispute { order, state, .. } => Self { order: Some(Text(*order)), state: Some(state.into_str()), ..Self::default() },
-            Change::Ticket { ticket, user, .. } => Self { ticket: Some(Text(*ticket)), user: of(user), ..Self::default() },
+            Change::Ticket { ticket, user, .. } => Self { ticket: Some(Text(*ticket)), user: Some(Text(*user)), ..Self::default() },
             _ => Self::default(),
         }
     }
@@ -133,18 +132,15 @@ mod tests {
         let change =
             Change::Seats { event: EventId(1), seats: vec![SeatIndex(3), SeatIndex(4)], from: SeatState::Held, state: SeatState::Pinned };
         let id = ChangeId { group: 3, index: 81_263, number: 2 };
-        let view = ChangeView { id, at: Timestamp(1_790_000_000_000_001), change, with_user: true, currency: None };
+        let view = ChangeView { id, at: Timestamp(1_790_000_000_000_001), change, currency: None };
         assert_eq!(
             String::from_utf8(message(&view)).unwrap(),
             "{\"id\":\"chg_3_81263_2\",\"type\":\"seat.held\",\"created_at\":\"2026-09-21T14:13:20.000001Z\",\
              \"event\":\"evt_00000000000000000000000001\",\"revision\":\"3:81263\",\"data\":{\"seats\":[3,4],\"state\":\"held\"}}"
         );
         let order = Change::Order { event: EventId(1), order: OrderId(5), user: UserId(6), state: OrderState::Confirmed };
-        let with = |with_user| {
-            serde_json::from_slice::<serde_json::Value>(&message(&ChangeView { change: order.clone(), with_user, ..view.clone() }))
-        };
-        assert_eq!(with(true).unwrap()["data"]["user"], UserId(6).to_string());
-        assert!(with(false).unwrap()["data"].get("user").is_none());
+        let order: serde_json::Value = serde_json::from_slice(&message(&ChangeView { change: order, ..view })).unwrap();
+        assert_eq!(order["data"]["user"], UserId(6).to_string());
     }
 
     #[test]
@@ -153,7 +149,7 @@ mod tests {
             PriceChange { version: 1, at: Timestamp(5), from: 900, to: 950, cause: PriceCause::TierExhausted { tier: 1, taken: 2 } };
         let change = Change::Price { event: EventId(1), level: LevelIndex(0), change: change.into() };
         let id = ChangeId { group: 3, index: 5, number: 0 };
-        let view = ChangeView { id, at: Timestamp(5), change, with_user: false, currency: Currency::parse("JPY") };
+        let view = ChangeView { id, at: Timestamp(5), change, currency: Currency::parse("JPY") };
         let price = &serde_json::from_slice::<serde_json::Value>(&message(&view)).unwrap()["data"]["price"];
         assert_eq!((&price["to"], &price["currency"]), (&950.into(), &"JPY".into()));
     }

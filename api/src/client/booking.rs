@@ -25,8 +25,8 @@ impl Client {
     ///
     /// # Errors
     /// `bad_credentials` among others; see [`ClientError`].
-    pub async fn log_in(&self, email: &str, password: &str) -> Result<Session, ClientError> {
-        typed(self.post("/session", &json!({"email": email, "password": password}), "log in").await?)
+    pub async fn log_in(&self, email: &str, password: &str, code: Option<&str>) -> Result<Session, ClientError> {
+        typed(self.post("/session", &json!({"email": email, "password": password, "code": code}), "log in").await?)
     }
 
     /// Events, most popular first. `query` is a query such as `city=Berlin&limit=10`, or empty.

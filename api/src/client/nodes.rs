@@ -8,6 +8,11 @@ use super::{Client, ClientError, List};
 use crate::backend::{Bootstrapped, Joined, MemberView};
 
 impl Client {
+    /// A DELETE request whose response has no body.
+    pub async fn delete(&self, path: &str, key: &str) -> Result<(), ClientError> {
+        self.call(Method::DELETE, path, None, Some(key)).await.map(drop)
+    }
+
     /// Creates the cluster. Refused with 409 if a node already belongs to one, and with 503 while one does not respond.
     pub async fn bootstrap(&self) -> Result<Bootstrapped, ClientError> {
         typed(self.call(Method::POST, "/cluster/bootstrap", None, None).await?)

@@ -5,12 +5,11 @@ use std::time::Instant;
 
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderValue, header};
-use boxoffice_ledger::command::{Scope, Scopes};
-use boxoffice_ledger::ids::UserId;
+use boxoffice_ledger::command::{Role, Scope, Scopes};
 
 use super::{Access, Route, Verb};
 use crate::auth::api_key;
-use crate::backend::{Caller, Context, Freshness, Grant, TokenStatus};
+use crate::backend::{Caller, Context, Failure, Freshness, Grant, TokenStatus, unproved_session};
 use crate::http::error::{Code, HttpProblem};
 use crate::state::{App, AppState};
 
@@ -19,7 +18,7 @@ pub const SESSION_COOKIE: &str = "boxoffice_session";
 /// Name of the cookie that carries the page's refresh token; sent to `/session` only.
 pub const REFRESH_COOKIE: &str = "boxoffice_refresh";
 
-/// Name of the cookie that marks a browser in which someone has logged in with a password; sent to `/session` only.
+/// Name of the cookie that marks a browser in which someone has logged in with a password.
 pub const DEVICE_COOKIE: &str = "boxoffice_device";
 
 /// The caller of a request.
@@ -66,8 +65,18 @@ pub async fn identify(app: &App, route: &Route, parts: &Parts, cx: &Context) -> 
         return Err(problem);
     }
     // Where no account is required, a key without the route's scope counts as no key: the program does not act for the key's owner.
-    let acts = |scopes: &Scopes| route.scope.is_some_and(|scope| scopes.contains(scope));
-    Ok(if matches!(&who, Who::Program(_, scopes) if !acts(scopes)) { Who::Visitor } else { who })
+    let Who::Program(caller, scopes) = who else { return Ok(who) };
+    let Some(scope) = route.scope.filter(|scope| scopes.contains(*scope)) else { return Ok(Who::Visitor) };
+    Ok(Who::Program(Caller { role: caller.role.min(highest_role(scope, scopes)), ..caller }, scopes))
+}
+
+/// The most that a handler sees of the role of a key's owner, on a route of this scope. Handlers let higher roles do more.
+fn highest_role(scope: Scope, all: Scopes) -> Role {
+    match scope {
+        Scope::Book | Scope::Tickets if !all.contains(Scope::Events) => Role::Customer,
+        Scope::Book | Scope::Tickets | Scope::Events | Scope::Scan => Role::Coordinator,
+        Scope::Operate => Role::Operator,
+    }
 }
 
 async fn find(app: &AppState, method: Verb, headers: &HeaderMap, cx: &Context) -> Result<Who, HttpProblem> {
@@ -78,7 +87,7 @@ async fn find(app: &AppState, method: Verb, headers: &HeaderMap, cx: &Context) -
         }
         Some(token) => Who::with_token(app.grant_of(token).ok_or_else(HttpProblem::unauthenticated)?),
         // An expired cookie makes the caller a visitor. It is not an error.
-        None => match cookie(headers, SESSION_COOKIE).and_then(|token| app.grant_of(token)) {
+        None => match cookie(app, headers, SESSION_COOKIE).and_then(|token| app.grant_of(token)) {
             None => Who::Visitor,
             Some(_) if method != Verb::Get && !same_origin(headers) => return Err(cross_site()),
             Some(grant) => Who::with_token(grant),
@@ -89,7 +98,8 @@ async fn find(app: &AppState, method: Verb, headers: &HeaderMap, cx: &Context) -
 /// Whether the credentials of a stream's reader are still valid. A stream can stay open longer than its access token is valid.
 pub async fn is_still_valid(app: &AppState, caller: Caller, headers: &HeaderMap, cx: Context) -> bool {
     let Ok(who) = find(app, Verb::Get, headers, &cx).await else { return false };
-    who.caller() == Some(caller) && check_token_status(app, &who, &cx, Proof::OfReader).await.is_ok()
+    let has_role = who.caller().is_some_and(|now| now.user == caller.user && now.role >= caller.role);
+    has_role && check_token_status(app, &who, &cx, Proof::OfReader).await.is_ok()
 }
 
 /// Records a denied request in the audit trail, in the background.
@@ -154,11 +164,25 @@ async fn check_token_status(app: &AppState, who: &Who, cx: &Context, proof: Proo
     if standing == TokenStatus::Good { Ok(email_confirmed) } else { Err(HttpProblem::unauthenticated()) }
 }
 
+/// Before the owner of a mailbox changes anything as a guest, whoever typed her address loses access. Reading ends nothing, because that is
+/// usually the same person on another device.
+pub async fn end_unproved_session(app: &AppState, who: &Who, cx: Context) -> Result<(), HttpProblem> {
+    let Who::Person(Grant { caller: Caller { user, role: Role::Guest }, session: Some(session), .. }) = *who else { return Ok(()) };
+    if session == unproved_session(user) {
+        return Ok(());
+    }
+    match app.backend.end_session(cx, user, unproved_session(user)).await {
+        Ok(_) | Err(Failure::NotFound(_)) => Ok(()),
+        Err(failure) => Err(failure.into()),
+    }
+}
+
 fn allow(route: &Route, who: &Who) -> Result<(), HttpProblem> {
     let Access::Role(least) = route.access else { return Ok(()) };
     let caller = who.caller().ok_or_else(HttpProblem::unauthenticated)?;
     if caller.role < least {
-        return Err(HttpProblem::new(Code::Forbidden, format!("This requires the role {} or higher.", least.into_str())));
+        let hint = if caller.role == Role::Customer { " If you have it, set up your second factor." } else { "" };
+        return Err(HttpProblem::new(Code::Forbidden, format!("This requires the role {} or higher.{hint}", least.into_str())));
     }
     let Who::Program(_, scopes) = who else { return Ok(()) };
     match route.scope {
@@ -182,15 +206,23 @@ fn bearer(headers: &HeaderMap) -> Result<Option<&str>, HttpProblem> {
     }
 }
 
-/// The account that has logged in with its password in this browser, by the device cookie.
-pub fn known_device(app: &AppState, headers: &HeaderMap) -> Option<UserId> {
-    cookie(headers, DEVICE_COOKIE).and_then(|device| app.backend.owner_of_device(device))
+/// Over HTTPS, a prefix makes browsers refuse the cookie from plain HTTP, and `__Host-` also from other subdomains. It needs the path `/`.
+pub fn cookie_prefix(app: &AppState, name: &str) -> &'static str {
+    match name {
+        _ if !app.config.secure_cookies => "",
+        SESSION_COOKIE | DEVICE_COOKIE => "__Host-",
+        _ => "__Secure-",
+    }
 }
 
 /// The value of a cookie. `None` if it is missing or empty.
-pub fn cookie<'a>(headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
+pub fn cookie<'a>(app: &AppState, headers: &'a HeaderMap, name: &str) -> Option<&'a str> {
+    prefixed_cookie(headers, cookie_prefix(app, name), name)
+}
+
+pub(crate) fn prefixed_cookie<'a>(headers: &'a HeaderMap, prefix: &str, name: &str) -> Option<&'a str> {
     let mut pairs = headers.get_all(header::COOKIE).iter().filter_map(|value| value.to_str().ok()).flat_map(|value| value.split(';'));
-    pairs.find_map(|pair| pair.trim().strip_prefix(name)?.strip_prefix('=')).filter(|value| !value.is_empty())
+    pairs.find_map(|pair| pair.trim().strip_prefix(prefix)?.strip_prefix(name)?.strip_prefix('=')).filter(|value| !value.is_empty())
 }
 
 /// Whether a page of this site sent the request, by the headers that browsers set.

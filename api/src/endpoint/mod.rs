@@ -23,6 +23,7 @@ pub const GUEST: Access = Access::Role(Role::Guest);
 pub const USER: Access = Access::Role(Role::Customer);
 /// May scan tickets. The backend checks for which events.
 pub const GATE: Access = Access::Role(Role::Gate);
+pub const SELLER: Access = Access::Role(Role::Seller);
 pub const COORDINATOR: Access = Access::Role(Role::Coordinator);
 pub const OPERATOR: Access = Access::Role(Role::Operator);
 pub const ADMIN: Access = Access::Role(Role::Admin);

@@ -50,6 +50,11 @@ pub fn from_failure(failure: Failure, price_list: Option<&PriceList>) -> HttpPro
         Failure::EmailUnconfirmed => HttpProblem::new(Code::EmailUnconfirmed, "Confirm your e-mail address first."),
         Failure::Forbidden(why) => HttpProblem::new(Code::Forbidden, why),
         Failure::BadCredentials => bad_credentials(),
+        Failure::SecondFactorRequired => {
+            HttpProblem::new(Code::SecondFactorRequired, "Enter the code of your authenticator app.").header(WWW_AUTHENTICATE, BEARER)
+        }
+        Failure::WrongCode => HttpProblem::new(Code::WrongCode, "Wrong or used code. Enter the next one.").header(WWW_AUTHENTICATE, BEARER),
+        Failure::Suspended => HttpProblem::new(Code::AccountSuspended, "This account is suspended."),
         Failure::Guessed { retry_at } => {
             let detail = "Too many failed log-ins. Try again later.";
             let mut problem = HttpProblem::new(Code::RateLimited, detail);
@@ -235,7 +240,8 @@ fn ticket_refused(reason: ScanReason, used: Option<LastScan>) -> HttpProblem {
         ScanReason::AlreadyUsed => "This ticket was already used.",
         ScanReason::NoReentry => "The ticket holder has left, and this event does not allow re-entry.",
         ScanReason::NotInside => "The ticket holder is not inside.",
-        ScanReason::GateRemoved => "The account that made the scan had been removed from the gate.",
+        ScanReason::GateRemoved => "The gate was closed, or the account was removed from it, before the scan was uploaded.",
+        ScanReason::FutureTime => "The scan is dated in the future.",
     };
     let problem = HttpProblem::new(Code::TicketRefused, detail).with("reason", reason.into_str().into());
     match used {

@@ -2,6 +2,7 @@
 
 pub mod client_address;
 pub mod connections;
+pub mod declines;
 pub mod visitor;
 
 use std::collections::HashMap;
@@ -36,6 +37,7 @@ pub struct Limits {
     mail: Bucket<u64>,
     mail_day: Bucket<u64>,
     wrong_promo: Failures,
+    pub declines: declines::Declines,
     requests: Semaphore,
     sockets: Arc<Semaphore>,
     sockets_max: usize,
@@ -155,6 +157,7 @@ impl Limits {
             mail: Bucket::new("mail", config.limits.mail),
             mail_day: Bucket::hourly("mail_day", MAILS_PER_DAY),
             wrong_promo: Failures::new("promo", config.limits.wrong_promo),
+            declines: declines::Declines::default(),
             requests: Semaphore::new(config.requests_max),
             sockets: Arc::new(Semaphore::new(config.sockets_max)),
             sockets_max: config.sockets_max,
@@ -188,8 +191,8 @@ impl Limits {
         self.user.take(&user, &self.clock)
     }
 
-    /// Counts a login or registration for its address, or for its account if the browser is a known device. Other clients at the same
-    /// address do not affect a known device.
+    /// Counts a login or registration for its address, or for its account if the browser is known for that account. Other clients at the
+    /// same address do not affect a known device.
     ///
     /// # Errors
     /// 429 if there are too many.
@@ -303,6 +306,7 @@ impl Limits {
         self.mail.remove_idle();
         self.mail_day.remove_idle();
         self.wrong_promo.remove_idle();
+        self.declines.remove_idle();
     }
 
     /// Whether an address is exempt from per-address limits.

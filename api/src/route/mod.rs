@@ -90,7 +90,13 @@ pub static ROUTES: LazyLock<Routes> = LazyLock::new(|| {
     routes.tag(
         "Accounts",
         "Accounts with their password, e-mail address, role and personal data, the staff, and API keys.",
-        &[accounts::users::routes, accounts::personal_data::routes, accounts::staff::routes, accounts::keys::routes],
+        &[
+            accounts::users::routes,
+            accounts::personal_data::routes,
+            accounts::staff::routes,
+            accounts::totp::routes,
+            accounts::keys::routes,
+        ],
     );
     routes.tag("Guests", "Purchases with an e-mail address and without a password.", &[accounts::guests::routes]);
     routes.tag("Sessions", "Log-in, refresh and log-out.", &[accounts::sessions::routes]);

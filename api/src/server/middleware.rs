@@ -25,7 +25,7 @@ use crate::backend::Context;
 use crate::endpoint::authenticate::{self, Proof};
 use crate::endpoint::extract::{self, Checked, ClientAddress};
 use crate::endpoint::response::HttpResult;
-use crate::endpoint::{BodyKind, Class, Key, Route, Verb};
+use crate::endpoint::{Access, BodyKind, Class, Key, Route, Verb};
 use crate::http::compression::Coding;
 use crate::http::error::{Code, HttpProblem};
 use crate::http::{headers, idempotency};
@@ -70,8 +70,9 @@ fn check_rate(app: &App, route: &Route, from: IpAddr, parts: &Parts) -> HttpResu
         Class::Probe => app.limits.light(from)?,
         Class::Normal | Class::Login => app.limits.address(from)?,
     }
-    if route.class == Class::Login {
-        app.limits.login(authenticate::known_device(app, &parts.headers), from)?;
+    // The handler of a log-in counts it, because a device is known only for the account that the body names.
+    if route.class == Class::Login && route.path != "/session" {
+        app.limits.login(None, from)?;
     }
     Ok(())
 }
@@ -104,6 +105,9 @@ async fn check_and_run(app: &App, route: &Route, cx: Context, from: IpAddr, mut 
     // The permit is taken after the body has arrived, so slow senders do not block other clients.
     let _permit = if route.class == Class::Probe { None } else { Some(app.limits.request()?) };
     let _share = if route.class == Class::Login { app.limits.log_in_share(from)? } else { None };
+    if !is_read && matches!(route.access, Access::Role(_)) {
+        authenticate::end_unproved_session(app, &who, cx).await?;
+    }
     let caller = who.caller();
     let request = (route.key != Key::None).then(|| {
         let scope = caller.map(|caller| caller.user.0.to_le_bytes());

@@ -29,7 +29,6 @@ async fn a_page_has_ids_to_resume_from() {
     let kinds: Vec<&str> = all.iter().map(|line| line["type"].as_str().unwrap()).collect();
     assert_eq!(kinds, ["event.published", "seat.sold", "order.confirmed", "ticket.issued", "sale.state_changed"]);
     assert_eq!((&all[3]["id"], &all[3]["revision"]), (&json!("chg_3_7_3"), &json!("3:7")));
-    assert!(all[2]["data"].get("user").is_none(), "coordinators are not told whose things are");
     assert!(lines(&changes(&app, Role::Operator, "").await.text)[2]["data"]["user"].is_string());
     let first = changes(&app, Role::Coordinator, "?limit=2").await;
     assert_eq!(first.header("link"), "</changes?limit=2&after=chg_0_5_0,chg_3_7_0>; rel=\"next\"");
@@ -97,7 +96,7 @@ async fn a_webhook_shows_its_secret_once() {
     };
     let made = staff("POST", "/webhook", json!({"url": "https://shop.example/in", "types": ["order.confirmed"]})).await;
     assert_eq!((made.status.as_u16(), &made.json["secret"]), (201, &json!("whsec_x")), "{}", made.text);
-    assert_eq!((made.header("location"), &made.json["all_events"]), (path.as_str(), &json!(false)));
+    assert_eq!(made.header("location"), path);
     for reply in [staff("GET", &path, Value::Null).await, staff("PATCH", &path, json!({"active": true})).await] {
         assert_eq!((reply.status.as_u16(), reply.json.get("secret")), (200, None), "{}", reply.text);
     }

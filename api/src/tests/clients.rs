@@ -20,7 +20,7 @@ async fn the_client_buys_tickets() {
     let server = Server::start(config()).await;
     let client = client(&server);
     client.register("ada@example.org", "Ada", "correct horse", "k0").await.unwrap();
-    let session = client.log_in("ada@example.org", "correct horse").await.unwrap();
+    let session = client.log_in("ada@example.org", "correct horse", None).await.unwrap();
     assert_eq!((session.expires_in, session.user.email.as_str()), (900, "ada@example.org"));
     let user = client.with_token(&session.access_token);
     let event = user.search("radio & co").await.unwrap().data.remove(0);

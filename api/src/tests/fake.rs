@@ -243,13 +243,12 @@ impl Fake {
             plan: Some(plan_hash()),
             capacity: 120,
             address: Some("Ring 1, 10115 Berlin".into()),
-            owner: None,
             version: 2,
         })
     }
 
     fn the_performer(&self) -> Arc<Performer> {
-        Arc::new(Performer { id: performer_id(), name: "Midnight Radio".into(), genre: "band".into(), owner: None, version: 1 })
+        Arc::new(Performer { id: performer_id(), name: "Midnight Radio".into(), genre: "band".into(), version: 1 })
     }
 
     /// The view of an event that was saved, or of the usual one.
@@ -315,7 +314,7 @@ impl Fake {
     }
 
     fn account_of(&self, user: UserId, email: &str) -> Account {
-        Account { user, email: email.into(), name: "Ada".into(), role: Role::Customer, version: 3 }
+        Account { version: 3, ..Account::new(user, email.into(), "Ada".into(), Role::Customer) }
     }
 }
 

@@ -1,11 +1,13 @@
-//! Authorization: every route with every role, invalid tokens, cookies sent by other sites, and other people's objects.
+//! Authorization: every route with every role and scope, invalid tokens, cookies sent by other sites, and other people's objects.
 
-use boxoffice_ledger::command::Role;
-use boxoffice_ledger::ids::{OrderId, Slot, TicketId};
+use boxoffice_ledger::command::{Role, Scope};
+use boxoffice_ledger::ids::{OrderId, Slot, TicketId, UserId};
+use strum::VariantNames;
 
 use super::fake::{event_id, image_id, performer_id, plan_hash, venue_id};
 use super::harness::TestApp;
-use crate::endpoint::{Access, Key, Route, Verb};
+use crate::backend::{Caller, Grant};
+use crate::endpoint::{Key, Route, Verb};
 use crate::route::ROUTES;
 
 /// The path of a route with ids that exist.
@@ -30,81 +32,38 @@ fn path(route: &Route) -> String {
         .replace("{number}", "0")
 }
 
-/// The least role that a route needs; `None` = public. This list is separate from the routes on purpose, so that a mistake in one of
-/// them is noticed here.
-fn expected(route: &Route) -> Option<Role> {
-    match (route.method, route.path) {
-        (Verb::Get, "/event/{id}/sale") | (Verb::Post, "/order/{id}/cancel") => Some(Role::Coordinator),
-        (Verb::Get, "/docs" | "/openapi.json" | "/media/{hash}") | (Verb::Post, "/event/availability") => None,
-        (Verb::Post, "/event/{id}/archive" | "/event/{id}/recall") => Some(Role::Operator),
-        (Verb::Post, "/media") => Some(Role::Coordinator),
-        (Verb::Post, "/cluster/join") => None,
-        (Verb::Post, "/cluster/member" | "/cluster/bootstrap") | (Verb::Delete, "/cluster/member/{id}") => Some(Role::Admin),
-        (_, path) if path == "/changes" || path.starts_with("/webhook") => Some(Role::Coordinator),
-        (_, path) if path.starts_with("/event/{id}/promo") || path.starts_with("/event/{id}/allocation") => Some(Role::Coordinator),
-        (_, path) if path.starts_with("/event/{id}/hold") => Some(Role::Guest),
-        (Verb::Post, "/event/{id}/queue" | "/event/{id}/queue/pass" | "/event/{id}/wait/plain") => None,
-        (Verb::Post, "/event/{id}/queue/enter") => Some(Role::Guest),
-        (Verb::Get, "/event/{id}/queue/status" | "/event/{id}/queue/inside") => Some(Role::Coordinator),
-        // Guests' accounts are deleted before seats may come back.
-        (_, path) if path.ends_with("/waitlist") => Some(Role::Customer),
-        (Verb::Post, "/user/guest" | "/user/guest/open" | "/user/guest/claim") => None,
-        (Verb::Post, "/user/guest/hand-over") => Some(Role::Customer),
-        // Guests can see what they bought and request refunds.
-        (Verb::Get, "/user" | "/user/ticket" | "/user/ticket/{id}" | "/user/order" | "/order/{id}" | "/session") => Some(Role::Guest),
-        (Verb::Post, "/user/ticket/{id}/refund" | "/user/ticket/{id}/reissue" | "/order/{id}/refund" | "/user/email") => Some(Role::Guest),
-        (Verb::Delete, "/session/{id}") | (Verb::Patch, "/user") | (Verb::Get, "/user/export") => Some(Role::Guest),
-        // It needs a password. Guests are erased automatically.
-        (Verb::Delete, "/user") => Some(Role::Customer),
-        (
-            Verb::Get,
-            "/healthz" | "/metrics" | "/readyz" | "/problem/{code}" | "/layout/{hash}" | "/.well-known/jwks.json" | "/admin/claim",
-        ) => None,
-        (Verb::Get, "/readyz/reads" | "/layout/{hash}/compact" | "/.well-known/ticket-keys.json" | "/payment/provider") => None,
-        (Verb::Get, "/event/{id}/gate" | "/event/{id}/gate/ticket") => Some(Role::Gate),
-        (Verb::Post, "/scan" | "/event/{id}/scan/offline" | "/event/{id}/scan/undo") => Some(Role::Gate),
-        (Verb::Get, "/event/{id}/scan" | "/event/{id}/ticket" | "/event/{id}/order" | "/event/{id}/report") => Some(Role::Coordinator),
-        (_, "/user/event" | "/event/{id}/waitlist/entry" | "/order/{id}/print" | "/order/{id}/resend" | "/layout") => {
-            Some(Role::Coordinator)
-        }
-        (_, path) if path.starts_with("/user/ticket") || path.starts_with("/user/transfer") => Some(Role::Customer),
-        (Verb::Get, path) if ["/event", "/venue", "/performer"].iter().any(|open| path.starts_with(open)) => None,
-        (Verb::Post, "/user" | "/session" | "/session/refresh" | "/admin/claim") | (Verb::Delete, "/session") => None,
-        (Verb::Post, "/payment/webhook") => None,
-        (Verb::Post, "/user/password/reset" | "/user/password/reset/confirm" | "/user/email/confirm" | "/user/email/undo") => None,
-        (Verb::Post, "/user/{id}/role" | "/admin/key/rotate") | (_, "/staff") => Some(Role::Admin),
-        (_, path) if ["/session", "/key", "/user/password", "/user/email"].iter().any(|own| path.starts_with(own)) => Some(Role::Customer),
-        (Verb::Delete, "/event/{id}" | "/event/{id}/gate/{name}") => Some(Role::Coordinator),
-        (Verb::Post | Verb::Patch, path) if ["/event", "/venue", "/performer"].iter().any(|open| path.starts_with(open)) => {
-            Some(Role::Coordinator)
-        }
-        _ => Some(Role::Operator),
-    }
-}
-
 #[tokio::test]
-async fn every_route_admits_the_expected_roles_only() {
-    let app = TestApp::new();
-    // Metrics are also open to trusted networks: `operators_look_at_the_node` tests them.
-    for route in ROUTES.all.iter().filter(|route| route.path != "/metrics") {
-        let least = expected(route);
-        let required = if let Access::Role(role) = route.access { Some(role) } else { None };
-        assert_eq!(required, least, "{} {}", route.method.name(), route.path);
-        let anyone = app.send(route.method.name(), &path(route), &["idempotency-key: k"], "").await;
-        // These return 401 for credentials in their bodies and cookies.
-        let login = matches!(route.path, "/session" | "/session/refresh" | "/user/password") && route.method == Verb::Post;
-        assert!(login || (anyone.status == 401) == least.is_some(), "{} {}: {}", route.method.name(), route.path, anyone.status);
-        if least.is_some() {
-            assert_eq!((anyone.code(), anyone.header("www-authenticate")), ("unauthenticated", "Bearer"));
-        }
-        for role in [Role::Guest, Role::Customer, Role::Gate, Role::Coordinator, Role::Operator, Role::Admin] {
-            let reply = app.as_role(role, route.method.name(), &path(route), "").await;
-            let allowed = least.is_none_or(|least| role >= least);
-            assert_eq!(reply.code() != "forbidden", allowed, "{} {} as {role:?}", route.method.name(), route.path);
-            assert!(reply.status != 401 || login, "{} {} as {role:?}", route.method.name(), route.path);
-            assert!(reply.status != 500, "{} {} as {role:?}: {}", route.method.name(), route.path, reply.text);
+async fn every_route_admits_only_the_roles_and_scopes_of_its_row() {
+    let (app, table) = (TestApp::new(), include_str!("roles.txt").lines().filter(|line| !line.starts_with('#')));
+    let rows: Vec<Vec<&str>> = table.map(|line| line.split_whitespace().collect()).collect();
+    let mut callers = Vec::new();
+    for role in Role::VARIANTS.iter().map(|name| name.parse().unwrap()) {
+        for scope in Scope::ALL.map(Some).into_iter().chain([None]) {
+            let (caller, scopes) = (Caller { user: UserId(1), role }, scope.map(|scope| [scope].into_iter().collect()));
+            let (grant, state) = (Grant { caller, version: None, session: None, scopes, email_confirmed: None }, app.api.state());
+            callers.push((role, scope, state.tokens.grant(&grant, state.config.token_ttl, state.config.now_us()).unwrap()));
         }
     }
+    for route in &ROUTES.all {
+        let (method, target) = (route.method.name(), path(route));
+        let row = rows.iter().find(|row| row[..2] == [method, route.path]).unwrap_or_else(|| panic!("add {} to roles.txt", route.path));
+        let (least, needed) = (row[2].parse::<Role>().ok(), row[3].parse::<Scope>().ok());
+        assert_eq!(route.scope, needed, "{row:?}");
+        // The handler of the metrics decides by network: `operators_look_at_the_node` tests it.
+        if route.path == "/metrics" {
+            continue;
+        }
+        let anyone = app.send(method, &target, &["idempotency-key: k"], "").await;
+        let needs_cookie = route.path == "/session/refresh";
+        assert_eq!(anyone.code() == "unauthenticated", least.is_some() || needs_cookie, "{row:?}");
+        for (role, scope, token) in &callers {
+            let reply = app.send(method, &target, &["idempotency-key: k", &format!("authorization: Bearer {token}")], "").await;
+            let is_allowed = least.is_none_or(|least| *role >= least && (scope.is_none() || *scope == needed));
+            assert_eq!(reply.code() != "forbidden", is_allowed, "{row:?} as {role:?} with {scope:?}");
+            assert!(needs_cookie || ![401, 429, 500].contains(&reply.status.as_u16()), "{row:?} as {role:?}: {}", reply.text);
+        }
+    }
+    assert_eq!(rows.len(), ROUTES.all.len(), "a row has no route");
 }
 
 #[tokio::test]
@@ -119,6 +78,8 @@ async fn writes_need_a_key_unless_they_are_harmless_to_repeat() {
         "/user/password/reset",
         "/user/email",
         "/user/email/confirm",
+        "/user/totp",
+        "/user/totp/confirm",
         "/user/guest",
         "/user/guest/open",
         "/user/guest/hand-over",
@@ -219,5 +180,15 @@ async fn other_peoples_objects_are_not_found() {
             replies.push((reply.json["detail"].clone(), reply.json["title"].clone()));
         }
         assert_eq!(replies[0], replies[1], "a foreign object looks like none");
+    }
+}
+
+#[tokio::test]
+async fn over_https_only_cookies_with_a_prefix_count() {
+    let app = TestApp::with(crate::config::ApiConfig { secure_cookies: true, ..super::harness::config() });
+    let opened = app.send("POST", "/session", &[], r#"{"email":"ada@example.org","password":"correct horse"}"#).await;
+    let cookie = opened.header("set-cookie").split(';').next().unwrap().strip_prefix("__Host-").unwrap();
+    for (prefix, status) in [("__Host-", 200), ("", 401)] {
+        assert_eq!(app.send("GET", "/user", &[&format!("cookie: {prefix}{cookie}")], "").await.status, status);
     }
 }

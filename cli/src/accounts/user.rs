@@ -27,6 +27,15 @@ pub enum UserCommand {
     /// Change the role of an account. Needs an admin's token.
     #[command(after_help = "Example:\n  boxoffice user role usr_01k8... coordinator")]
     Role(RoleArgs),
+    /// Suspend an account: end its sessions and API keys, and refuse its log-ins. Needs an admin's token.
+    #[command(after_help = "Example:\n  boxoffice user suspend ada@example.org")]
+    Suspend(AccountArgs),
+    /// Let a suspended account log in again. Needs an admin's token.
+    #[command(after_help = "Example:\n  boxoffice user unsuspend ada@example.org")]
+    Unsuspend(AccountArgs),
+    /// Remove the second factor of an account whose device is lost. Needs an admin's token.
+    #[command(after_help = "Example:\n  boxoffice user remove-totp ada@example.org")]
+    RemoveTotp(AccountArgs),
     /// Print the link that creates the first admin. It works only until the cluster has had one.
     #[command(after_help = "Example:\n  boxoffice user admin-link --config /etc/boxoffice/node.toml")]
     AdminLink(AdminLinkArgs),
@@ -73,6 +82,9 @@ pub struct LoginArgs {
     connection: Connection,
     #[command(flatten)]
     person: Person,
+    /// The present code of the second factor, if the account has one.
+    #[arg(long)]
+    code: Option<String>,
 }
 
 /// Arguments of `user get`.
@@ -92,8 +104,36 @@ pub struct RoleArgs {
     /// The account's id.
     user: String,
     /// The new role.
-    #[arg(value_parser = ["customer", "gate", "coordinator", "operator", "admin"])]
+    #[arg(value_parser = ["customer", "gate", "seller", "coordinator", "operator", "admin"])]
     role: String,
+}
+
+/// Arguments of the commands with which an admin changes an account.
+#[derive(Args)]
+pub struct AccountArgs {
+    #[command(flatten)]
+    common: Common,
+    #[command(flatten)]
+    attempt: Attempt,
+    /// The account's id or e-mail address.
+    user: String,
+}
+
+impl AccountArgs {
+    async fn path(&self, action: &str) -> anyhow::Result<String> {
+        if !self.user.contains('@') {
+            return Ok(format!("/user/{}/{action}", percent(&self.user)));
+        }
+        let found = self.common.connection.client()?.get(&format!("/staff?email={}", percent(&self.user))).await?;
+        let id = found["data"][0]["id"].as_str().ok_or_else(|| anyhow::anyhow!("no account has the address {}", self.user))?;
+        Ok(format!("/user/{id}/{action}"))
+    }
+
+    async fn post(&self, action: &str) -> anyhow::Result<()> {
+        let (key, path) = (self.attempt.key(), self.path(action).await?);
+        print_object(self.common.output, &definite_result(&key, self.common.connection.client()?.post(&path, &json!({}), &key).await)?);
+        Ok(())
+    }
 }
 
 /// Arguments of `user admin-link`.
@@ -118,7 +158,7 @@ pub fn run(command: UserCommand) -> anyhow::Result<ExitCode> {
             }
             UserCommand::Login(args) => {
                 let password = crate::terminal::input::secret(&args.person.password_file)?;
-                let session = args.connection.client_without_token()?.log_in(&args.person.email, &password).await?;
+                let session = args.connection.client_without_token()?.log_in(&args.person.email, &password, args.code.as_deref()).await?;
                 println!("{}", session.access_token);
                 eprintln!("valid for {} s, logged in as {} ({})", session.expires_in, session.user.id, session.user.role);
             }
@@ -129,6 +169,13 @@ pub fn run(command: UserCommand) -> anyhow::Result<ExitCode> {
                 let done = definite_result(&key, args.common.connection.client()?.post(&path, &json!({"role": args.role}), &key).await)?;
                 print_object(args.common.output, &done);
                 eprintln!("{} now has the role {}; access tokens issued earlier can no longer write", args.user, cell(&done["role"]));
+            }
+            UserCommand::Suspend(args) => args.post("suspend").await?,
+            UserCommand::Unsuspend(args) => args.post("unsuspend").await?,
+            UserCommand::RemoveTotp(args) => {
+                let (key, path) = (args.attempt.key(), args.path("totp").await?);
+                definite_result(&key, args.common.connection.client()?.delete(&path, &key).await)?;
+                eprintln!("{} can log in with the password alone, and set up a new second factor", args.user);
             }
             UserCommand::AdminLink(args) => println!("{}", admin_link(&crate::serve::read_config_anywhere(&args.config)?)?),
         }

@@ -48,7 +48,8 @@ pub async fn run(args: &RemoveArgs) -> anyhow::Result<ExitCode> {
     if now.state.0 != MemberState::Removed {
         warn_about_holders(&client, &now).await?;
         let health = if now.reachable { "reachable" } else { "unreachable" };
-        let what = format!("permanently remove n{node} ({}, {health}); its number and its data cannot be used again", now.peer);
+        let unless = if args.force { "" } else { ", unless it has the last copy of some data" };
+        let what = format!("permanently remove n{node} ({}, {health}){unless}; its number and its data cannot be used again", now.peer);
         if !args.consent.confirm(&what)? {
             return Ok(ExitCode::SUCCESS);
         }

@@ -39,7 +39,6 @@ pub struct Options {
     /// At least 1.
     pub shards: u16,
     pub insecure_peers: bool,
-    pub single_organiser: bool,
     /// Whether the work of nodes is compared between clusters of different sizes. All nodes then have the same threads, and none makes
     /// backups.
     pub is_compared: bool,
@@ -155,7 +154,6 @@ fn write_configs(data: &Path, ports: &[u16], provider: &Provider, tls: &[Tls], o
             peer: member.peer.clone(),
             probes: None,
             secret_file: data.join("secret"),
-            single_organiser: options.single_organiser,
             members: members.clone(),
             groups: GroupCounts::default(),
             // All clients are on this machine, even load generators: no limit per address, and one per account that `bench` stays below.
@@ -169,7 +167,7 @@ fn write_configs(data: &Path, ports: &[u16], provider: &Provider, tls: &[Tls], o
             threads: if options.is_compared { Threads { http: 1, consensus: 1 } } else { share_of_machine(count) },
             payment: provider.payment(),
             site: Site::default(),
-            accounts: Accounts::default(),
+            accounts: Accounts { require_second_factor: false, ..Accounts::default() },
             // One origin for all links, because a browser keeps its session by origin.
             public_url: Some(members[0].http.clone()),
             mail: Mail { dir: Some(data.join("mail")), ..Mail::default() },

@@ -48,9 +48,6 @@ pub struct DevArgs {
     /// Do not encrypt the traffic between nodes, to measure what TLS costs.
     #[arg(long)]
     insecure_peers: bool,
-    /// Let all coordinators manage all events, venues and performers.
-    #[arg(long)]
-    single_organiser: bool,
     /// Also print all nodes, events and test payment methods.
     #[arg(long)]
     verbose: bool,
@@ -68,8 +65,7 @@ pub fn run(args: DevArgs) -> anyhow::Result<ExitCode> {
         }
         std::fs::remove_dir_all(&args.data_dir).with_context(|| format!("cannot remove {}", args.data_dir.display()))?;
     }
-    let options =
-        Options { shards: args.shards, insecure_peers: args.insecure_peers, single_organiser: args.single_organiser, is_compared: false };
+    let options = Options { shards: args.shards, insecure_peers: args.insecure_peers, is_compared: false };
     let mut cluster = LocalCluster::start(&args.data_dir, args.port, options)?;
     let runtime = super::runtime(1)?;
     let outcome = runtime.block_on(async {

@@ -15,7 +15,7 @@ const PORT: u16 = 8_200;
 /// # Errors
 /// When a node does not start.
 pub fn start(dir: &Path, shards: u16) -> anyhow::Result<Box<dyn OwnCluster>> {
-    let options = Options { shards, insecure_peers: false, single_organiser: false, is_compared: true };
+    let options = Options { shards, insecure_peers: false, is_compared: true };
     let mut own = Own(LocalCluster::start(dir, PORT, options)?);
     crate::runtime(1)?.block_on(own.0.wait_until_ready())?;
     Ok(Box::new(own))

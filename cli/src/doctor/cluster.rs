@@ -73,7 +73,9 @@ pub async fn check_cluster(target: Target, payments_max: Option<u32>) -> anyhow:
     findings.extend(super::payments::check(&samples));
     findings.push(super::archive::check(&samples));
     findings.extend(check_backups_go_on(&samples));
-    findings.push(check_backup(timeout(TIMEOUT, first.get("/backup")).await.ok().and_then(Result::ok).as_ref()));
+    let backup = timeout(TIMEOUT, first.get("/backup")).await.ok().and_then(Result::ok);
+    findings.push(check_backup(backup.as_ref()));
+    findings.extend(backup.as_ref().and_then(check_encryption));
     if let Some(per_second) = payments_max {
         let events = timeout(TIMEOUT, first.get("/event?available=true&limit=100")).await;
         findings.push(check_payments(events.ok().and_then(Result::ok).as_ref(), per_second));
@@ -237,6 +239,12 @@ fn check_backups_go_on(samples: &[&Sample]) -> Option<Finding> {
     (is_stopped || is_failing).then(|| Finding::new(Verdict::Fail, "backup", "the cluster", "new sales have no backup", advice))
 }
 
+fn check_encryption(status: &Value) -> Option<Finding> {
+    let (detail, advice) = ("backups are not encrypted, and contain personal data", "set backup.key_file, see docs/backup.md");
+    let has_backups = status["enabled"] == true || status["last"].is_object();
+    (has_backups && status["encrypted"] == false).then(|| Finding::new(Verdict::Warn, "backup key", "the cluster", detail, advice))
+}
+
 fn check_backup(status: Option<&Value>) -> Finding {
     const ALL: &str = "the cluster";
     let advice = "see docs/backup.md";
@@ -365,6 +373,7 @@ mod tests {
 
     #[test]
     fn a_good_backup_is_recent_and_not_on_a_nodes_own_disk() {
+        assert_eq!([false, true].map(|is_so| check_encryption(&json!({"enabled": true, "encrypted": is_so})).is_some()), [true, false]);
         assert_eq!(check_backup(Some(&json!({"last": null}))).verdict, Verdict::Fail);
         let now = jiff::Timestamp::now().to_string();
         assert_eq!(check_backup(Some(&json!({"last": {"until": now}}))).verdict, Verdict::Ok);

@@ -28,6 +28,8 @@ pub fn check_machine(path: &Path) -> Vec<Finding> {
         Err(error) => return vec![Finding::new(Verdict::Fail, "configuration", HERE, format!("{error:#}"), "correct it")],
     };
     let mut findings = vec![configuration(&config, path), permissions(&config), certificates(&config)];
+    let advice = "see docs/load-balancers.md";
+    findings.extend(config.limits.warnings().into_iter().map(|detail| Finding::new(Verdict::Warn, "networks", HERE, detail, advice)));
     findings.extend(disk(&config.data_dir));
     findings.push(folders(&config));
     findings.push(files());

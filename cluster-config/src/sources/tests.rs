@@ -15,9 +15,10 @@ fn sources(text: &str, variables: &str) -> Sources {
 
 #[test]
 fn the_environment_overrides_the_file() {
-    let variables = "NODE=2\nSITE__NAME=007\nSINGLE_ORGANISER=true\nLIMITS__PROXIES=10.0.0.7, ::1\nBACKUP__KEEP=3\nPUBLIC_URL=\nTOKEN=x";
+    let variables =
+        "NODE=2\nSITE__NAME=007\nLIMITS__PROXY_PROTOCOL=true\nLIMITS__PROXIES=10.0.0.7, ::1\nBACKUP__KEEP=3\nPUBLIC_URL=\nTOKEN=x";
     let config = sources(THREE, variables).config().unwrap();
-    assert_eq!((config.node, &*config.site.name, config.single_organiser, config.backup.keep), (NodeId(2), "007", true, 3));
+    assert_eq!((config.node, &*config.site.name, config.limits.proxy_protocol, config.backup.keep), (NodeId(2), "007", true, 3));
     assert_eq!(config.limits.proxies, ["10.0.0.7", "::1"]);
     assert_eq!(config.limits.metrics_readers, ["10.0.1.0/24"], "the rest of a section stays");
     assert_eq!(config.public_url_base(), "https://tickets.example.net", "an empty variable is not set");

@@ -5,7 +5,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::Erasure;
-use crate::command::{Role, Scopes};
+use crate::command::{Role, Scopes, Totp};
 use crate::ids::SecretHash;
 use crate::ids::{KeyId, SessionId, UserId};
 use crate::time::{Steady, Timestamp};
@@ -74,6 +74,15 @@ pub struct Account {
     /// `opened_at` in steady time. It decides when a guest who bought nothing is deleted.
     #[n(20)]
     pub opened: Steady,
+    /// The second factor. While there is one, every session has entered a code.
+    #[n(21)]
+    pub totp: Option<Totp>,
+    /// A suspended account cannot log in. Its tickets stay valid.
+    #[n(22)]
+    pub is_suspended: bool,
+    /// When it last lost the right to manage events; zero = never. The gate links that it created before have ended.
+    #[n(23)]
+    pub demoted_at: Timestamp,
 }
 
 /// An address that an account has left. It got a link that undoes the change.

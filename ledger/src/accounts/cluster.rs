@@ -40,7 +40,7 @@ impl AccountLedger {
             Some(_) => Ok(AccountOutcome::Done),
             None => {
                 self.set_identity(ClusterIdentity { claimed_by: Some(user), ..self.identity.clone() });
-                self.add_audit_entry(Some(user), AuditAction::AdminClaimed, text(user), "");
+                self.add_audit_entry(user, Some(user), AuditAction::AdminClaimed, text(user), "");
                 Ok(AccountOutcome::Done)
             }
         }

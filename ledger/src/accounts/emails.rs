@@ -176,7 +176,7 @@ impl AccountLedger {
             let news = NoticeKind::EmailChanged { email: (*new).into(), link };
             self.queue(Notice { user, event: None, news, to: Some((*before.email).into()) });
         }
-        self.add_audit_entry(Some(user), AuditAction::EmailChanged, text(user), "");
+        self.add_audit_entry(user, Some(user), AuditAction::EmailChanged, text(user), "");
         Ok(AccountOutcome::Done)
     }
 
@@ -198,7 +198,7 @@ impl AccountLedger {
             account.email_change = None;
             Ok(())
         })?;
-        self.add_audit_entry(None, AuditAction::EmailChangeUndone, text(user), "");
+        self.add_audit_entry(user, None, AuditAction::EmailChangeUndone, text(user), "");
         Ok(done)
     }
 }

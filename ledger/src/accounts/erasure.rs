@@ -79,6 +79,7 @@ impl AccountLedger {
             AccountCommand::Register { user, .. }
             | AccountCommand::Rename { user, .. }
             | AccountCommand::SetRole { user, .. }
+            | AccountCommand::Access { user, .. }
             | AccountCommand::Session { user, .. }
             | AccountCommand::Password { user, .. }
             | AccountCommand::Guest { user, .. }
@@ -154,7 +155,7 @@ impl AccountLedger {
         }
         // Guests are erased in large numbers, which would displace all other entries.
         if account.role != Role::Guest {
-            self.add_audit_entry(Some(user), AuditAction::AccountErased, text(user), "");
+            self.add_audit_entry(user, Some(user), AuditAction::AccountErased, text(user), "");
         }
         self.remove_account(user);
         self.remove_purchases(user);

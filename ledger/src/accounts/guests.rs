@@ -12,7 +12,7 @@ use super::{Account, AccountLedger, RESETS_MAX, Reset, not_found};
 use crate::audit::AuditAction;
 use crate::command::{GuestCommand, Role};
 use crate::ids::SecretHash;
-use crate::ids::{EventId, SessionId, UserId, text};
+use crate::ids::{EventId, UserId, text};
 use crate::model::change::Change;
 use crate::outcome::{AccountOutcome, Rejection, Reply};
 use crate::time::{Millis, Timestamp};
@@ -22,10 +22,6 @@ pub const GUEST_LINK_TTL: Millis = Millis::from_mins(400 * 24 * 60);
 
 /// How long a guest who bought nothing is kept. No unused session and no payment lasts longer.
 pub const GUEST_TTL: Millis = Millis::from_mins(30 * 24 * 60);
-
-/// How long after an order its guest can correct the address. Later, nobody is still waiting for the e-mail, and a correction could serve
-/// to transfer tickets where the event does not allow it.
-pub const CORRECTION_TTL: Millis = Millis::from_mins(24 * 60);
 
 /// The number of guests without orders in a group above which they are kept for [`CROWDED_GUEST_TTL`] only: anyone can create guests, and
 /// every node has them in memory.
@@ -41,7 +37,7 @@ impl Account {
     /// Whether this token belongs to a valid link to this guest's tickets.
     pub fn is_guest_link(&self, token: SecretHash, at: Timestamp) -> bool {
         let good = |reset: &Reset| reset.token == token && at < reset.asked_at.plus(GUEST_LINK_TTL);
-        self.role == Role::Guest && self.resets.iter().any(good)
+        self.role == Role::Guest && !self.is_suspended && self.resets.iter().any(good)
     }
 
     /// Whether this is a guest whose tickets are reached by e-mail. Guests of the box office may have no address.
@@ -57,15 +53,10 @@ impl AccountLedger {
                 super::reply_of(check::guest(email, name).and_then(|()| self.open_guest(user, email, name, changes)))
             }
             GuestCommand::Ask { token } => super::reply_of(self.request_guest_link(user, *token, changes)),
-            GuestCommand::Invited { orders, change } => super::reply_of(self.change_guest(user, changes, |account| {
-                if account.email_changes == *change {
-                    account.invited = account.invited.max(*orders);
-                }
+            GuestCommand::Invited { orders } => super::reply_of(self.change_guest(user, changes, |account| {
+                account.invited = account.invited.max(*orders);
                 Ok(AccountOutcome::Done)
             })),
-            GuestCommand::Correct { email, session } => {
-                super::reply_of(check::email(email).and_then(|()| self.correct_guest(user, email, *session, changes)))
-            }
             GuestCommand::Claim { request, token, hash } => {
                 self.run_once(request.changes(user.slot()), check::password_hash(hash), |ledger| {
                     ledger.claim_guest(user, *token, hash, changes)
@@ -98,42 +89,11 @@ impl AccountLedger {
         })
     }
 
-    /// Changes a guest's address. The owner of the mistyped address may have opened the mailed link, so only the guest's first session can
-    /// do this, and all other sessions end.
-    fn correct_guest(
-        &mut self,
-        user: UserId,
-        email: &str,
-        session: SessionId,
-        changes: &mut Vec<Change>,
-    ) -> Result<AccountOutcome, Rejection> {
-        let at = self.now.at;
-        if self.orders_of(user, None).any(|order| at > order.confirmed_at.plus(CORRECTION_TTL)) {
-            return Err(Rejection::WrongState { detail: "the address can be corrected only within a day after an order".into() });
-        }
-        self.change_guest(user, changes, |account| {
-            if account.heir.is_some() || account.sessions.first().is_none_or(|first| first.id != session) {
-                return Err(not_found("session"));
-            }
-            if *account.email == *email {
-                return Ok(AccountOutcome::VersionRaised { version: account.version });
-            }
-            account.email = email.into();
-            // The new address may belong to another group. The account is then found by a pointer, as after any change of address.
-            account.moved = true;
-            account.address_since = at;
-            account.email_changes = account.email_changes.saturating_add(1);
-            account.invited = 0;
-            Ok(account.end_access(Some(session), at))
-        })
-    }
-
     fn claim_guest(&mut self, user: UserId, token: SecretHash, hash: &str, changes: &mut Vec<Change>) -> Result<AccountOutcome, Rejection> {
         let at = self.now.at;
         let known = self.user(user).filter(|account| account.heir.is_none() && account.is_guest_link(token, at));
         let email: Arc<str> = Arc::clone(&known.ok_or_else(|| not_found("link"))?.email);
-        let is_reserved = self.user(user).is_some_and(|account| account.moved);
-        if !is_reserved && (self.emails.contains(&*email) || self.pointers.contains(&*email)) {
+        if self.emails.contains(&*email) || self.pointers.contains(&*email) {
             return Err(Rejection::EmailTaken);
         }
         let done = self.change(user, changes, |account| {
@@ -145,7 +105,7 @@ impl AccountLedger {
             account.version = account.version.saturating_add(1);
             Ok(AccountOutcome::VersionRaised { version: account.version })
         })?;
-        self.add_audit_entry(None, AuditAction::PasswordReset, text(user), "a guest's account was claimed");
+        self.add_audit_entry(user, None, AuditAction::PasswordReset, text(user), "a guest's account was claimed");
         Ok(done)
     }
 

@@ -39,7 +39,7 @@ impl AccountLedger {
                     let (id, at) = (*key, ledger.now.at);
                     let new = Key { id, name: name.clone(), secret: *secret, scopes: *scopes, created_at: at, expires_at: *expires_at };
                     let made = ledger.change(user, changes, |account| add(account, new, at))?;
-                    ledger.add_audit_entry(Some(user), AuditAction::KeyCreated, text(id), name);
+                    ledger.add_audit_entry(user, Some(user), AuditAction::KeyCreated, text(id), name);
                     Ok(made)
                 })
             }
@@ -51,7 +51,7 @@ impl AccountLedger {
                     Ok(AccountOutcome::Done)
                 });
                 if let Some(name) = name {
-                    self.add_audit_entry(Some(*actor), AuditAction::KeyRevoked, text(*key), &name);
+                    self.add_audit_entry(user, Some(*actor), AuditAction::KeyRevoked, text(*key), &name);
                 }
                 super::reply_of(done)
             }

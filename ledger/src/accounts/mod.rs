@@ -1,6 +1,7 @@
 //! Accounts, and copies of their orders and tickets, which event groups deliver through their outboxes. Records for unknown accounts are
 //! stored, too: a group that was restored to an earlier time gets those accounts back later. Repeated or late records change nothing.
 
+mod access;
 mod account;
 mod check;
 mod cluster;
@@ -23,12 +24,12 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use crate::audit::{Audit, AuditAction};
+use crate::audit::{AuditAction, Trail, Trails};
 use crate::codec::{self, CodecError};
 use crate::command::{AccountCommand, Role};
 use crate::cow::CowMap;
 use crate::digest::{Accumulator, Digest, RecordHasher, hash_record};
-use crate::ids::{Request, UserId, text};
+use crate::ids::{Request, UserId};
 use crate::level::Level;
 use crate::machine::Machine;
 use crate::model::change::Change;
@@ -62,8 +63,6 @@ const POINTER: u8 = 19;
 const CLUSTER: u8 = 20;
 const AUDIT_ROOT: u8 = 21;
 const AUDIT_ENTRY: u8 = 22;
-const DENIED_ROOT: u8 = 40;
-const DENIED_ENTRY: u8 = 41;
 const GUESSES: u8 = 24;
 const NOTICES: u8 = 25;
 const NOTICE: u8 = 26;
@@ -104,9 +103,7 @@ pub struct AccountLedger {
     erasing: BTreeSet<UserId>,
     erased: CowMap<UserId, ()>,
     identity: ClusterIdentity,
-    audit: Audit,
-    /// The audit trail of denied requests.
-    denied: Audit,
+    audit: Trails,
     /// The network address that the current command came from; empty between commands.
     asked_from: String,
     holdings: CowMap<UserId, Arc<Holdings>>,
@@ -173,10 +170,9 @@ impl AccountLedger {
         self.moving.iter().copied()
     }
 
-    /// Guests with orders that no e-mail covers yet, each with its number of orders and its `email_changes`.
-    pub fn unmailed_guests(&self) -> impl Iterator<Item = (UserId, u32, u32)> {
-        let changes = |user| self.user(user).map_or(0, |account| account.email_changes);
-        self.uninvited.iter().map(move |&user| (user, self.order_count(user), changes(user)))
+    /// Guests with orders that no e-mail covers yet, each with its number of orders.
+    pub fn unmailed_guests(&self) -> impl Iterator<Item = (UserId, u32)> {
+        self.uninvited.iter().map(move |&user| (user, self.order_count(user)))
     }
 
     fn order_count(&self, user: UserId) -> u32 {
@@ -188,13 +184,8 @@ impl AccountLedger {
     }
 
     /// The audit trail.
-    pub fn audit(&self) -> &Audit {
+    pub fn audit(&self) -> &Trails {
         &self.audit
-    }
-
-    /// The audit trail of denied requests.
-    pub fn denied(&self) -> &Audit {
-        &self.denied
     }
 
     pub fn requests(&self) -> &Requests {
@@ -257,25 +248,6 @@ impl AccountLedger {
             Ok(AccountOutcome::Done)
         })
     }
-
-    fn set_role(&mut self, user: UserId, role: Role, actor: UserId, changes: &mut Vec<Change>) -> Result<AccountOutcome, Rejection> {
-        let old = self.user(user).ok_or_else(|| not_found("user"))?.role;
-        if old == role {
-            return Ok(AccountOutcome::Done);
-        }
-        if old == Role::Guest || role == Role::Guest {
-            return Err(Rejection::WrongState {
-                detail: "a guest becomes a customer with the link in their e-mail, and no account can become a guest".into(),
-            });
-        }
-        let done = self.change(user, changes, |account| {
-            account.role = role;
-            account.version = account.version.saturating_add(1);
-            Ok(AccountOutcome::Done)
-        })?;
-        self.add_audit_entry(Some(actor), AuditAction::RoleChanged, text(user), &format!("{old:?} -> {role:?}"));
-        Ok(done)
-    }
 }
 
 impl AccountLedger {
@@ -293,9 +265,12 @@ impl AccountLedger {
                     ledger.register(Account::new(*user, email, name, password_hash.clone(), *role, ledger.now), changes)
                 })
             }
-            AccountCommand::SetRole { request, user, role, actor } => {
-                self.run_once(request.changes(user.slot()), Ok(()), |ledger| ledger.set_role(*user, *role, *actor, changes))
+            AccountCommand::SetRole { request, user, role, actor, email } => {
+                self.run_once(request.changes(user.slot()), Ok(()), |ledger| {
+                    ledger.set_role(*user, email.as_deref(), *role, *actor, changes)
+                })
             }
+            AccountCommand::Access { user, command } => self.access(*user, command, changes),
             AccountCommand::Deliver { records } => reply_of(check::deliver(records).map(|()| {
                 self.deliver(records, changes);
                 AccountOutcome::Done
@@ -310,10 +285,7 @@ impl AccountLedger {
             AccountCommand::Email { user, command } if self.is_guest(*user) && !command.is_about_an_address() => {
                 rejected(not_found("user"))
             }
-            AccountCommand::WrongPassword { email } => reply_of(check::email(email).map(|()| {
-                self.guesses.add(email, self.now.steady);
-                AccountOutcome::Done
-            })),
+            AccountCommand::WrongPassword { name, account, address } => reply_of(Ok(self.count_guess(name, *account, address))),
             AccountCommand::EventChanged { request, event, known_start, starts_at } => {
                 self.run_once(request.changes(event.slot()), Ok(()), |ledger| {
                     ledger.queue_event_notices(*event, NoticeKind::Changed { known_start: *known_start, starts_at: *starts_at });
@@ -338,7 +310,7 @@ impl AccountLedger {
             AccountCommand::Audited(_) => rejected(check::malformed("", "an audited command cannot contain another audited command")),
             AccountCommand::Denied { actor, address, what, times } => {
                 let detail = format!("{times} times");
-                self.denied.push(self.now.at, Some(*actor), AuditAction::RequestDenied, what, &detail, address);
+                self.audit.get_mut(Trail::Denied).push(self.now.at, Some(*actor), AuditAction::RequestDenied, what, &detail, address);
                 reply_of(Ok(AccountOutcome::Done))
             }
         }
@@ -383,7 +355,6 @@ impl Machine for AccountLedger {
         let mut digest = self.digest;
         digest.merge(self.requests.accumulator());
         digest.merge(self.audit.accumulator());
-        digest.merge(self.denied.accumulator());
         digest.merge(self.guesses.accumulator());
         digest.merge(self.notices.accumulator());
         digest.add(self.level.hash());
@@ -394,7 +365,6 @@ impl Machine for AccountLedger {
     fn check_invariants(&self) -> Result<(), String> {
         self.requests.check_invariants()?;
         self.audit.check()?;
-        self.denied.check()?;
         self.guesses.check()?;
         self.notices.check()?;
         let mut digest = self.check_accounts()?;
@@ -415,7 +385,6 @@ impl Machine for AccountLedger {
             writer.record(CLUSTER, &self.identity);
         }
         self.audit.write_snapshot(&mut writer, AUDIT_ROOT, AUDIT_ENTRY);
-        self.denied.write_snapshot(&mut writer, DENIED_ROOT, DENIED_ENTRY);
         self.guesses.records().for_each(|record| writer.record(GUESSES, &record));
         writer.record(NOTICES, &self.notices.next_number());
         self.notices.all().for_each(|queued| writer.record(NOTICE, queued));

@@ -292,7 +292,7 @@ impl AccountLedger {
     /// The access that ends if all sessions of an account but `keep` end.
     pub(super) fn access_of(&self, account: &Account, keep: Option<SessionId>, has_new_password: bool) -> AccessEnded {
         let at = self.now.at;
-        let sessions = account.sessions.iter().filter(|session| Some(session.id) != keep && !session.is_expired(at));
+        let sessions = account.sessions.iter().filter(|session| Some(session.id) != keep && at < session.expires_at(account.role));
         let tickets = self.tickets_of(account.id, None);
         AccessEnded {
             has_new_password,

@@ -35,7 +35,7 @@ impl AccountLedger {
                         account.password_hash.clone_from(hash);
                         Ok(())
                     })?;
-                    ledger.add_audit_entry(Some(user), AuditAction::PasswordChanged, text(user), "");
+                    ledger.add_audit_entry(user, Some(user), AuditAction::PasswordChanged, text(user), "");
                     Ok(set)
                 })
             }
@@ -71,7 +71,7 @@ impl AccountLedger {
                         account.email_confirmed = true;
                         Ok(())
                     })?;
-                    ledger.add_audit_entry(None, AuditAction::PasswordReset, text(user), "");
+                    ledger.add_audit_entry(user, None, AuditAction::PasswordReset, text(user), "");
                     Ok(done)
                 })
             }

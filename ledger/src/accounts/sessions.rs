@@ -4,8 +4,8 @@ use alloc::vec::Vec;
 
 use super::check::{self, malformed};
 use super::{Account, AccountLedger, Session, not_found};
-use crate::audit::AuditAction;
-use crate::command::SessionCommand;
+use crate::audit::{AuditAction, Trail};
+use crate::command::{Role, SessionCommand};
 use crate::ids::SecretHash;
 use crate::ids::{SessionId, UserId, text};
 use crate::model::change::Change;
@@ -21,24 +21,27 @@ pub const SESSION_TTL: Millis = Millis::from_mins(30 * 24 * 60);
 /// How long after an exchange the old token still gets the same reply, because the first reply may have been lost.
 pub const ROTATION_REPEAT: Millis = Millis::from_secs(60);
 
+/// A session of the staff ends this long after the log-in, however much it is used.
+const STAFF_SESSION_TTL: Millis = Millis::from_mins(12 * 60);
+
 impl Session {
-    /// Whether the session has expired.
-    pub fn is_expired(&self, at: Timestamp) -> bool {
-        at >= self.used_at.plus(SESSION_TTL)
+    /// When it ends, if its account has this role.
+    pub fn expires_at(&self, role: Role) -> Timestamp {
+        if role.is_staff() { self.opened_at.plus(STAFF_SESSION_TTL) } else { self.used_at.plus(SESSION_TTL) }
     }
 }
 
 impl Account {
     /// The session with this id, if it has not expired.
     pub fn session(&self, id: SessionId, at: Timestamp) -> Option<&Session> {
-        self.sessions.iter().find(|session| session.id == id && !session.is_expired(at))
+        self.sessions.iter().find(|session| session.id == id && at < session.expires_at(self.role))
     }
 }
 
 impl AccountLedger {
     pub(super) fn session(&mut self, user: UserId, command: &SessionCommand, changes: &mut Vec<Change>) -> Reply<AccountOutcome> {
         match command {
-            SessionCommand::Open { session, version, token, address, agent } => {
+            SessionCommand::Open { session, version, token, address, agent, totp_step } => {
                 super::reply_of(check::session(address, agent).and_then(|()| {
                     let at = self.now.at;
                     let new = Session {
@@ -50,7 +53,13 @@ impl AccountLedger {
                         address: address.clone(),
                         agent: agent.clone(),
                     };
-                    self.change(user, changes, |account| account.check_version(*version).and_then(|()| open(account, new, at)))
+                    let is_audited =
+                        self.user(user).is_some_and(|account| account.role.is_staff() && account.session(*session, at).is_none());
+                    self.change(user, changes, |account| account.check_version(*version).and_then(|()| open(account, new, *totp_step)))?;
+                    if is_audited {
+                        self.audit.get_mut(Trail::Staff).push(at, Some(user), AuditAction::LoggedIn, &text(user), agent, address);
+                    }
+                    Ok(AccountOutcome::Done)
                 }))
             }
             SessionCommand::Rotate { session, old, new } => super::reply_of(self.rotate(user, *session, *old, *new, changes)),
@@ -60,7 +69,7 @@ impl AccountLedger {
             })),
             SessionCommand::EndAll { request } => self.run_once(request.changes(user.slot()), Ok(()), |ledger| {
                 let done = ledger.end_access(user, None, false, changes, |_| Ok(()))?;
-                ledger.add_audit_entry(Some(user), AuditAction::SessionsEnded, text(user), "");
+                ledger.add_audit_entry(user, Some(user), AuditAction::SessionsEnded, text(user), "");
                 Ok(done)
             }),
         }
@@ -96,17 +105,21 @@ impl AccountLedger {
             Ok(AccountOutcome::Done)
         })?;
         if !genuine {
-            self.add_audit_entry(None, AuditAction::TokenReused, text(user), &text(id));
+            self.add_audit_entry(user, None, AuditAction::TokenReused, text(user), &text(id));
         }
         Ok(outcome)
     }
 }
 
-fn open(account: &mut Account, new: Session, at: Timestamp) -> Result<AccountOutcome, Rejection> {
+fn open(account: &mut Account, new: Session, totp_step: Option<u64>) -> Result<AccountOutcome, Rejection> {
     if account.sessions.iter().any(|session| session.id == new.id) {
         return Ok(AccountOutcome::Done);
     }
-    account.sessions.retain(|session| !session.is_expired(at));
+    if account.is_suspended {
+        return Err(not_found("user"));
+    }
+    account.use_totp_step(totp_step)?;
+    account.sessions.retain(|session| new.opened_at < session.expires_at(account.role));
     if account.sessions.len() >= SESSIONS_MAX {
         let oldest = account.sessions.iter().enumerate().min_by_key(|(place, session)| (session.used_at, *place)).map(|(place, _)| place);
         oldest.map(|place| account.sessions.remove(place));

@@ -9,11 +9,10 @@ use alloc::vec::Vec;
 use super::erasure::hash_erased;
 use super::notices::offer_key;
 use super::{
-    ACCOUNT, AUDIT_ENTRY, AUDIT_ROOT, Account, AccountLedger, CLUSTER, ClusterIdentity, DENIED_ENTRY, DENIED_ROOT, ERASED, EmailStep,
-    FORMER_ADDRESSES_MAX, GUESSES, KEYS_MAX, NOTICE, NOTICES, POINTER, PURCHASE, Pointer, RESETS_MAX, SESSIONS_MAX, hash_account,
-    hash_identity, hash_pointer, not_found,
+    ACCOUNT, AUDIT_ENTRY, AUDIT_ROOT, Account, AccountLedger, CLUSTER, ClusterIdentity, ERASED, EmailStep, FORMER_ADDRESSES_MAX, GUESSES,
+    KEYS_MAX, NOTICE, NOTICES, POINTER, PURCHASE, Pointer, RESETS_MAX, SESSIONS_MAX, hash_account, hash_identity, hash_pointer, not_found,
 };
-use crate::audit::AuditAction;
+use crate::audit::{AuditAction, Trail};
 use crate::codec::{self, CodecError};
 use crate::command::Role;
 use crate::digest::Accumulator;
@@ -49,6 +48,9 @@ impl Account {
             address_since: now.at,
             former_addresses: Vec::new(),
             erasure: None,
+            totp: None,
+            is_suspended: false,
+            demoted_at: Timestamp(0),
         }
     }
 
@@ -85,9 +87,14 @@ impl AccountLedger {
         Ok(outcome)
     }
 
-    /// Adds an entry to the audit trail.
-    pub(super) fn add_audit_entry(&mut self, actor: Option<UserId>, action: AuditAction, object: String, detail: &str) {
-        self.audit.push(self.now.at, actor, action, &object, detail, &self.asked_from);
+    /// Audits what was done to an account. Whatever its owner can repeat goes to the trail of their role.
+    pub(super) fn add_audit_entry(&mut self, user: UserId, actor: Option<UserId>, action: AuditAction, object: String, detail: &str) {
+        use AuditAction::{AdminClaimed, RoleChanged, SecondFactorChanged, SuspensionChanged};
+        let trail = match action {
+            AdminClaimed | RoleChanged | SecondFactorChanged | SuspensionChanged => Trail::Done,
+            _ => self.user(user).map_or(Role::Customer, |account| account.role).own_trail(),
+        };
+        self.audit.get_mut(trail).push(self.now.at, actor, action, &object, detail, &self.asked_from);
     }
 
     /// Inserts or replaces an account.
@@ -97,9 +104,6 @@ impl AccountLedger {
         account.resets.shrink_to_fit();
         if let Some(old) = self.accounts.get(&account.id).cloned() {
             self.digest.remove(hash_account(&old));
-            if old.email != account.email {
-                self.index_buyer(&old.email, old.id, false);
-            }
         }
         self.digest.add(hash_account(&account));
         if account.has_first_address() {
@@ -166,8 +170,6 @@ impl AccountLedger {
             REMEMBERED => return self.requests.read_record(bytes),
             AUDIT_ROOT => return self.audit.read_root(bytes),
             AUDIT_ENTRY => return self.audit.read_entry(bytes),
-            DENIED_ROOT => return self.denied.read_root(bytes),
-            DENIED_ENTRY => return self.denied.read_entry(bytes),
             ACCOUNT => {
                 let account: Account = codec::read_record(bytes)?;
                 let free = !account.has_first_address() || !self.emails.contains(&*account.email);

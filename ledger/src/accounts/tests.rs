@@ -89,7 +89,7 @@ fn command(line: &Line<'_>, step: u64) -> AccountCommand {
             password_hash: line.repeated("password", "$argon2id$hash"),
             role,
         },
-        "role" => AccountCommand::SetRole { request, user: UserId(user.into()), role, actor: UserId(9) },
+        "role" => AccountCommand::SetRole { request, user: UserId(user.into()), role, actor: UserId(9), email: None },
         "ticket" => AccountCommand::Deliver { records: vec![ticket(user, id, line.number("epoch", 1), line.text("void").is_some())] },
         "order" => AccountCommand::Deliver { records: vec![order(user, id, line.number("revision", 1))] },
         "deliver" => AccountCommand::Deliver { records: (0..line.number("count", 0)).map(|id| ticket(user, 100 + id, 1, false)).collect() },

@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::CatalogLedger;
-use crate::audit::{Audit, AuditAction};
+use crate::audit::{AuditAction, Trails};
 use crate::command::{Audited, CatalogCommand};
 use crate::ids::{BackupId, EventId, PerformerId, VenueId, text};
 use crate::model::backup::BackupCommand;
@@ -16,7 +16,7 @@ use crate::outcome::{CatalogOutcome, Reply};
 
 impl CatalogLedger {
     /// The audit trail.
-    pub fn audit(&self) -> &Audit {
+    pub fn audit(&self) -> &Trails {
         &self.audit
     }
 
@@ -26,7 +26,7 @@ impl CatalogLedger {
             && !reply.replayed
             && let Some((action, object, what)) = audit_details(&asked.command, id, version)
         {
-            self.audit.push(self.now.at, Some(asked.actor), action, &object, &what, &asked.address);
+            self.audit.get_mut(action.trail()).push(self.now.at, Some(asked.actor), action, &object, &what, &asked.address);
         }
         reply
     }

@@ -15,7 +15,7 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use crate::audit::Audit;
+use crate::audit::Trails;
 use crate::blobs::Blobs;
 use crate::codec::{self, CodecError};
 use crate::command::{CatalogCommand, Event, Performer, SaleSummary, Venue};
@@ -72,7 +72,7 @@ pub struct CatalogLedger {
     visitors: DailyVisitors,
     blobs: Blobs,
     requests: Requests,
-    audit: Audit,
+    audit: Trails,
     /// Webhooks of customers, and how far each has been delivered.
     webhooks: Webhooks,
     /// The nodes of the cluster.

@@ -113,11 +113,11 @@ fn command(line: &Line<'_>, step: u64) -> CatalogCommand {
             let plan = line.text("plan").map(|_| hash("plan", 1));
             let word = |key, default| line.repeated(key, default);
             let (city, country, time_zone) = (word("city", "Berlin"), word("country", "DE"), word("zone", "Europe/Berlin"));
-            let venue = Venue { id: VenueId(id), name, city, country, time_zone, plan, capacity: 99, owner: None, version, address: None };
+            let venue = Venue { id: VenueId(id), name, city, country, time_zone, plan, capacity: 99, version, address: None };
             CatalogCommand::PutVenue { request, venue }
         }
         "performer" => {
-            let performer = Performer { id: PerformerId(id), name, genre: line.repeated("genre", ""), owner: None, version };
+            let performer = Performer { id: PerformerId(id), name, genre: line.repeated("genre", ""), version };
             CatalogCommand::PutPerformer { request, performer }
         }
         "event" => CatalogCommand::PutEvent { request, event: event(line) },
@@ -302,15 +302,16 @@ fn lists_are_in_id_order_and_plans_are_found() {
 }
 
 #[test]
-fn buyers_can_refund_until_the_start_unless_the_terms_have_a_deadline() {
+fn buyers_can_refund_until_the_doors_open_unless_the_terms_have_an_earlier_deadline() {
     let mut event = full().event(EventId(1)).cloned().unwrap();
-    (event.starts_at, event.first_start) = (Timestamp(500), None);
+    (event.starts_at, event.first_start) = (Timestamp(500).plus(event.terms.entry.doors_before), None);
     let mut until = |who, deadline: Option<u64>| {
         (event.terms.refunds.who, event.terms.refunds.until) = (who, deadline.map(Timestamp));
         event.refunds_until(&event.terms.refunds)
     };
     assert_eq!(until(RefundWho::Buyer, None), Some(Timestamp(500)));
     assert_eq!(until(RefundWho::Buyer, Some(300)), Some(Timestamp(300)));
+    assert_eq!(until(RefundWho::Buyer, Some(900)), Some(Timestamp(500)));
     assert_eq!(until(RefundWho::Staff, None), None);
 }
 

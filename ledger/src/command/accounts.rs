@@ -5,7 +5,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Audited, Delivery, ErasureCommand, Role, Scopes};
+use super::{AccessCommand, Audited, Delivery, ErasureCommand, Role, Scopes};
 use crate::ids::{EventId, KeyId, Request, SecretHash, SessionId, UserId, WebhookId};
 use crate::level::Level;
 use crate::model::backup::LostOrder;
@@ -60,6 +60,9 @@ pub enum AccountCommand {
         /// The account that sends the command.
         #[n(3)]
         actor: UserId,
+        /// The address by which the account was chosen. Refused if it has another one by now.
+        #[n(4)]
+        email: Option<String>,
     },
     /// Records from an event group's outbox.
     #[n(2)]
@@ -116,8 +119,15 @@ pub enum AccountCommand {
     /// A wrong password was tried for this address, whether or not it has an account. Sent to the group of the address.
     #[n(11)]
     WrongPassword {
+        /// The address, or a name with a space for guesses that are counted apart.
         #[n(0)]
-        email: String,
+        name: String,
+        /// The account and its role, for the audit trail. It may be in another group.
+        #[n(1)]
+        account: Option<(UserId, Role)>,
+        /// The client's network address.
+        #[n(2)]
+        address: String,
     },
     /// An event changed in a way that everybody with a ticket must be notified of.
     #[n(12)]
@@ -195,6 +205,13 @@ pub enum AccountCommand {
         #[n(2)]
         order: LostOrder,
     },
+    #[n(20)]
+    Access {
+        #[n(0)]
+        user: UserId,
+        #[n(1)]
+        command: AccessCommand,
+    },
 }
 
 /// Commands for a guest's account: a buyer with an e-mail address and no password. Guest accounts are not
@@ -224,18 +241,6 @@ pub enum GuestCommand {
     Invited {
         #[n(0)]
         orders: u32,
-        /// The account's `email_changes` when the e-mail was written. If the address has been corrected since, the e-mail does not count.
-        #[n(1)]
-        change: u32,
-    },
-    /// Correct a mistyped e-mail address. All other access to the tickets ends, and a new e-mail is sent to the correct address.
-    #[n(3)]
-    Correct {
-        #[n(0)]
-        email: String,
-        /// The session that sends the request. Only the guest's first session may do this.
-        #[n(1)]
-        session: SessionId,
     },
     /// Turn the guest into a customer with a password, using the mailed link. Refused if the e-mail address has an account.
     #[n(4)]
@@ -282,6 +287,9 @@ pub enum SessionCommand {
         /// The client's user agent, for display; at most 160 bytes.
         #[n(4)]
         agent: String,
+        /// The time step of the code that was checked. Required if the account has a second factor, and later than every step before.
+        #[n(5)]
+        totp_step: Option<u64>,
     },
     /// Exchange a refresh token for the next one. Reuse of an older token ends the session.
     #[n(1)]

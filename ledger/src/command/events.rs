@@ -191,11 +191,12 @@ impl Event {
     }
 
     /// When buyers can no longer refund tickets under this policy; `None` if it has no deadline and does not let them. A fixed deadline
-    /// moves if the event is brought forward, and stays if it is postponed.
+    /// moves if the event is brought forward, and stays if it is postponed. It is never after the doors open: an offline gate may have
+    /// admitted the buyer.
     pub fn refunds_until(&self, policy: &RefundPolicy) -> Option<Timestamp> {
         let earlier = if policy.until.is_some() { self.brought_forward_us() } else { 0 };
         let has_deadline = policy.who == RefundWho::Buyer || policy.until.is_some() || policy.before_start.is_some();
-        has_deadline.then(|| Timestamp(policy.deadline(self.expected_start()).0.saturating_sub(earlier)))
+        has_deadline.then(|| Timestamp(policy.deadline(self.expected_start()).0.saturating_sub(earlier)).min(self.doors().0))
     }
 
     /// How much earlier the event starts than its first buyers were told, in microseconds.

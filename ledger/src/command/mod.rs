@@ -1,5 +1,6 @@
 //! The commands of the ledgers. A command carries every id, name and random choice that it needs.
 
+mod access;
 mod accounts;
 mod archive;
 mod catalog;
@@ -28,6 +29,7 @@ use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
 use strum::{EnumString, IntoStaticStr};
 
+pub use access::{AccessCommand, Totp};
 pub use accounts::*;
 pub use archive::{ArchiveCommand, ArchiveFile};
 pub use catalog::CatalogCommand;

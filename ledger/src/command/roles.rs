@@ -3,6 +3,8 @@
 use minicbor::{CborLen, Decode, Decoder, Encode, Encoder};
 use strum::{EnumString, IntoStaticStr, VariantNames};
 
+use crate::audit::Trail;
+
 /// The role of an account. Each role includes the permissions of the roles before it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode, CborLen, IntoStaticStr, VariantNames, EnumString)]
 #[cbor(index_only)]
@@ -17,15 +19,29 @@ pub enum Role {
     /// Also scan tickets at a gate.
     #[n(2)]
     Gate,
-    /// Also create events and manage their sales.
+    /// Also sell at the counter, find and print orders, scan at any gate, and refund what the counter has sold.
+    #[n(6)]
+    Seller,
+    /// Also create events, and manage all events and their sales.
     #[n(3)]
     Coordinator,
-    /// Also manage the events of all accounts, and run the cluster.
+    /// Also run the cluster.
     #[n(4)]
     Operator,
     /// Also assign roles and rotate the signing key.
     #[n(5)]
     Admin,
+}
+
+impl Role {
+    pub fn is_staff(self) -> bool {
+        self >= Self::Gate
+    }
+
+    /// Where the log-ins and own changes of an account with this role are audited.
+    pub(crate) fn own_trail(self) -> Trail {
+        if self.is_staff() { Trail::Staff } else { Trail::Customers }
+    }
 }
 
 /// A permission of an API key. A key never exceeds the role of its owner.

@@ -2,7 +2,7 @@
 
 use alloc::string::String;
 
-use crate::ids::{PerformerId, PlanHash, UserId, VenueId};
+use crate::ids::{PerformerId, PlanHash, VenueId};
 use minicbor::{CborLen, Decode, Encode};
 
 /// A venue in the catalog.
@@ -27,9 +27,6 @@ pub struct Venue {
     /// The number of seats and places of the plan; 0 without a plan.
     #[n(6)]
     pub capacity: u32,
-    /// The account that may change it, besides operators; `None` = operators only.
-    #[n(7)]
-    pub owner: Option<UserId>,
     /// Incremented by each change, from 1.
     #[n(8)]
     pub version: u64,
@@ -49,9 +46,6 @@ pub struct Performer {
     /// Such as "orchestra", "national team"; may be empty.
     #[n(2)]
     pub genre: String,
-    /// The account that may change it, besides operators; `None` = operators only.
-    #[n(3)]
-    pub owner: Option<UserId>,
     /// Incremented by each change, from 1.
     #[n(4)]
     pub version: u64,

@@ -175,6 +175,9 @@ pub enum TicketAction {
         gate: String,
         #[n(1)]
         user: UserId,
+        /// The coordinator who hands out the link.
+        #[n(2)]
+        creator: UserId,
     },
     /// Take back the last entry of a ticket, so that it admits again.
     #[n(8)]
@@ -288,9 +291,12 @@ pub enum ScanReason {
     /// An exit scan, but the holder is not inside.
     #[n(8)]
     NotInside,
-    /// The scan was made offline by an account that had already been removed from the gate.
+    /// The scan was uploaded after its gate was closed, or its account removed. The device may be lost, so its date proves nothing.
     #[n(9)]
     GateRemoved,
+    /// The uploaded scan is dated in the future.
+    #[n(10)]
+    FutureTime,
 }
 
 /// The last scan of a ticket.

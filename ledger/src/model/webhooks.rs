@@ -48,9 +48,6 @@ pub struct Webhook {
     pub id: WebhookId,
     #[n(1)]
     pub owner: UserId,
-    /// Whether it receives the changes of all events, with the ids of their buyers, or only those of its owner's events.
-    #[n(2)]
-    pub all_events: bool,
     #[n(3)]
     pub url: String,
     /// The types of changes that it receives; empty = all.

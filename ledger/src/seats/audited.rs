@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::SeatLedger;
-use crate::audit::{Audit, AuditAction};
+use crate::audit::{AuditAction, Trails};
 use crate::command::{ArchiveCommand, Audited, PaymentCommand, QueueCommand, SeatCommand};
 use crate::ids::{EventId, text};
 use crate::model::change::Change;
@@ -19,7 +19,7 @@ use crate::outcome::{Reply, SeatOutcome};
 
 impl SeatLedger {
     /// The group's audit trail.
-    pub fn audit(&self) -> &Audit {
+    pub fn audit(&self) -> &Trails {
         &self.audit
     }
 
@@ -30,7 +30,7 @@ impl SeatLedger {
             && !matches!(reply.outcome, SeatOutcome::Rejected(_))
             && let Some((action, object, detail)) = audit_details(&asked.command, &reply.outcome)
         {
-            self.audit.push(self.now.at, Some(asked.actor), action, &object, &detail, &asked.address);
+            self.audit.get_mut(action.trail()).push(self.now.at, Some(asked.actor), action, &object, &detail, &asked.address);
         }
         reply
     }
@@ -110,7 +110,7 @@ fn ticket_details(event: EventId, action: &TicketAction) -> Option<Details> {
     Some(match action {
         TicketAction::SetGate { gate, is_closed: true, .. } => (AuditAction::GateChanged, text(event), format!("{gate}: closed")),
         TicketAction::SetGate { gate, users, .. } => (AuditAction::GateChanged, text(event), format!("{gate}: {} people", users.len())),
-        TicketAction::AddScanner { gate, user } => (AuditAction::GateChanged, text(event), format!("{gate}: added {user}")),
+        TicketAction::AddScanner { gate, user, .. } => (AuditAction::GateChanged, text(event), format!("{gate}: added {user}")),
         TicketAction::UndoScan { ticket, gate, .. } => (AuditAction::ScanUndone, text(*ticket), gate.clone().unwrap_or_default()),
         TicketAction::Scan(_)
         | TicketAction::Offer { .. }
@@ -131,13 +131,13 @@ fn queue_detail(command: &QueueCommand) -> Option<String> {
         }
         QueueCommand::Control { action, reason, .. } => format!("{}: {reason}", describe_queue(*action)),
         QueueCommand::Void { people, reason, .. } => format!("void the places of {} people: {reason}", people.len()),
+        QueueCommand::LeaveWaitlist { user, .. } => format!("remove {user} from the waiting list"),
         QueueCommand::Join { .. }
         | QueueCommand::Close { .. }
         | QueueCommand::Enter { .. }
         | QueueCommand::Admit { .. }
         | QueueCommand::Restored { .. }
         | QueueCommand::JoinWaitlist { .. }
-        | QueueCommand::LeaveWaitlist { .. }
         | QueueCommand::SalesEnd { .. }
         | QueueCommand::Watch { .. } => return None,
     })

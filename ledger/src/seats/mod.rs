@@ -54,7 +54,7 @@ pub(crate) use validate::event_of;
 use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 
-use crate::audit::Audit;
+use crate::audit::Trails;
 use crate::blobs::Blobs;
 use crate::digest::Accumulator;
 use crate::ids::EventId;
@@ -79,7 +79,7 @@ pub struct SeatLedger {
     requests: Requests,
     outbox: Outbox,
     /// Actions of staff.
-    audit: Audit,
+    audit: Trails,
     /// The digest of all records except those of `stubs`, `blobs`, `requests` and `audit`, which have their own.
     digest: Accumulator,
     /// `None` in a clone that has not applied a command yet.

@@ -5,7 +5,6 @@
 //!
 //! Queries: `audit`, `revenue`, `quotes h1`, `tickets o1`, `takings o1 [tax=1900]`, `movements o1 [tax=1900]`, `lastscan o1/0`, `limits`.
 
-use boxoffice_ledger::audit;
 use boxoffice_ledger::command::{PaymentCommand, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::Request;
 use boxoffice_ledger::model::orders::{InPerson, Movement, Takings};
@@ -34,9 +33,11 @@ pub fn command(sale: &EventSale, words: &Words<'_>, request: Request) -> SeatCom
             let sale = InPerson { seller: user("user"), tender: names[1].parse().unwrap() };
             SeatCommand::Payment(PaymentCommand::SellInPerson { request, event, hold: hold_id(names[0]), order, buyer: user("to"), sale })
         }
-        "scanner" => {
-            SeatCommand::Ticket { request, event, action: TicketAction::AddScanner { gate: repeated(names[0]), user: user("user") } }
-        }
+        "scanner" => SeatCommand::Ticket {
+            request,
+            event,
+            action: TicketAction::AddScanner { gate: repeated(names[0]), user: user("user"), creator: user("user") },
+        },
         "undo" => {
             let (ticket, gate, by) = (ticket_id(names[0]), words.get("gate").map(repeated), words.number("by").map(user_id));
             SeatCommand::Ticket { request, event, action: TicketAction::UndoScan { ticket, gate, by } }
@@ -58,7 +59,7 @@ pub fn ask(ledger: &SeatLedger, words: &Words<'_>) -> Option<String> {
         format!("{}={price}", number.map_or("full", |number| sale.terms().ticket_type(number).unwrap().name.as_str()))
     };
     let parts: Vec<String> = match words.plain[0] {
-        "audit" => audit::page(ledger.audit(), None, 100).iter().map(|entry| format!("{:?} {}", entry.action, entry.detail)).collect(),
+        "audit" => ledger.audit().entries().iter().map(|entry| format!("{:?} {}", entry.action, entry.detail)).collect(),
         "revenue" => vec![sale.revenue().to_string()],
         "quotes" => {
             let quotes = sale.hold(hold_id(name), ledger.now()).unwrap().tickets.unwrap_or_default();

@@ -68,7 +68,7 @@ fn build(kind: u8, request: u128, (number, user): (u64, u64), (a, b, c): (u64, u
             let (gate, by) = ((a % 2 == 1).then_some(text), (c == 1).then_some(user));
             ticket(TicketAction::UndoScan { ticket: TicketId::of_order(order, u16::from(b == 0)), gate, by })
         }
-        12 => ticket(TicketAction::AddScanner { gate: text, user }),
+        12 => ticket(TicketAction::AddScanner { gate: text, user, creator: user }),
         13 => {
             let action = QueueAction::Change { active_max: Some(a as u32), rate_max: (c > 0).then_some(b as u32), closes_at: None };
             SeatCommand::Queue(QueueCommand::Control { request, event, action, reason: text })

@@ -159,12 +159,12 @@ fn an_offer_cannot_be_extended_and_a_revoked_one_does_not_cost_the_place() {
     let extend = SeatCommand::Extend { request, event: event(), hold: offer.hold, actor: Actor::User(offer.user) };
     let refused = script.ledger.apply(script.ledger.at(), &extend, &mut Vec::new()).outcome;
     assert!(matches!(refused, SeatOutcome::Rejected(_)), "{refused:?}");
-    assert_eq!(script.run("waitlist user=2"), "offered [A3] until=1804s");
+    assert_eq!(script.run("waitlist user=2"), "offered [A3] until=484s");
     script.run("block A1");
     assert_eq!(script.run("waitlist user=1"), "position 1");
     assert_eq!(script.run("row A"), "b.h");
     script.run("unblock A1");
-    assert_eq!(script.run("waitlist user=1"), "offered [A1 A2] until=1806s");
+    assert_eq!(script.run("waitlist user=1"), "offered [A1 A2] until=486s");
     assert_ne!(entry(&script, 1).offer.unwrap().hold, offer.hold);
 }
 

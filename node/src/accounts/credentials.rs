@@ -158,6 +158,13 @@ impl Credentials {
         Hash(*hasher.finalize().as_bytes())
     }
 
+    /// The key of a second factor, of the 160 bits that RFC 4226 recommends.
+    pub fn totp_key(&self, user: UserId, seed: u64) -> [u8; 20] {
+        let (mut hasher, mut key) = (blake3::Hasher::new_keyed(&self.follow), [0; 20]);
+        hasher.update(b"totp").update(&user.0.to_le_bytes()).update(&seed.to_le_bytes()).finalize_xof().fill(&mut key);
+        key
+    }
+
     /// Whether a text is the token that creates the first admin.
     pub fn is_first_admin(&self, text: &str) -> bool {
         blake3::hash(text.as_bytes()) == blake3::hash(self.first_admin.as_bytes())

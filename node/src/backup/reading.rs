@@ -6,6 +6,7 @@ use anyhow::{Context, bail, ensure};
 use boxoffice_cluster_config::groups::GroupCounts;
 use boxoffice_cluster_config::ids::{ClusterId, ClusterName, GroupId};
 use boxoffice_ledger::ids::BackupId;
+use boxoffice_raft::time::stamp::is_ahead;
 use bytes::Bytes;
 use prost::Message;
 
@@ -65,6 +66,7 @@ impl Stored {
     /// # Errors
     /// When there is none, or a suitable one cannot be read. An older one is never used silently.
     pub async fn newest(target: &Target, until_us: Option<u64>) -> anyhow::Result<Self> {
+        let mut later_end_us = u64::MAX;
         for backup in target.backups().await?.into_iter().rev() {
             if !target.has(&name::manifest(backup)).await? {
                 continue;
@@ -75,8 +77,13 @@ impl Stored {
                 opened => opened.with_context(|| format!("cannot read {backup}; to use another one, give its id"))?,
             };
             if until_us.is_none_or(|until_us| stored.begins_us() <= until_us) {
+                ensure!(
+                    !is_ahead(stored.head.until_us, later_end_us),
+                    "{backup} ended while clocks were ahead, and lacks what happened after that: choose a later time, or give its id"
+                );
                 return Ok(stored);
             }
+            later_end_us = later_end_us.min(stored.head.until_us);
         }
         bail!("no backup at {} starts early enough", target.location())
     }

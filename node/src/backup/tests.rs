@@ -117,8 +117,7 @@ impl Shop {
         for _ in 0..count {
             self.made += 1;
             let request = Request { id: RequestId(self.made), fingerprint: 1 };
-            let performer =
-                Performer { id: PerformerId(self.made), name: "The Fakes".into(), genre: "noise".into(), owner: None, version: 0 };
+            let performer = Performer { id: PerformerId(self.made), name: "The Fakes".into(), genre: "noise".into(), version: 0 };
             let command = Bytes::from(CatalogLedger::encode_command(&CatalogCommand::PutPerformer { request, performer }));
             let group = self.group(CATALOG);
             let committed = retry(async |deadline| group.propose(command.clone(), deadline).await).await;
@@ -222,13 +221,18 @@ async fn a_backup_of_another_format_is_refused() {
 async fn full_backups_stay_on_schedule_after_clocks_were_far_ahead() {
     const DAY_US: u64 = 86_400_000_000;
     let dir = tempfile::tempdir().unwrap();
-    let (shop, target) = (Shop::open(dir.path()).await, Target::in_memory(None));
+    let (mut shop, target) = (Shop::open(dir.path()).await, Target::in_memory(None));
     let cut = shop.cut().await;
     let (now_us, ahead_us) = (cut.read_us, cut.read_us + 3_650 * DAY_US);
     let wrong = Cut { until_us: ahead_us, read_us: ahead_us, ..shop.cut().await };
     let first = chain::make(&target, &about(), target.next_id(ahead_us / 1000).await.unwrap(), &wrong, &reading()).await.unwrap();
     assert!(first.is_outdated(now_us, DAY_US), "its times are wrong");
+    let begins_us = Stored::open(&target, first.backup).await.unwrap().begins_us();
+    shop.add(1).await;
+    let cut = shop.cut().await;
+    let now_us = cut.read_us;
     let second = chain::make(&target, &about(), target.next_id(now_us / 1000).await.unwrap(), &cut, &reading()).await.unwrap();
+    assert!(Stored::newest(&target, Some(begins_us)).await.is_err(), "the first one only seems to reach the second");
     let newest = Stored::newest(&target, None).await.unwrap();
     assert_eq!((newest.backup, newest.manifest.began_us), (second.backup, now_us));
     for chain in [second, Chain::resume(&target, &about(), &newest, 1_000).await.unwrap().unwrap()] {

@@ -23,7 +23,6 @@ pub fn fingerprints(config: &Config, secret: &[u8; 32]) -> BTreeMap<String, u64>
         ("payment.requests_per_second", format!("{:?}", payment.requests_per_second)),
         ("tickets", format!("{:?}", config.tickets)),
         ("accounts", format!("{:?}", config.accounts)),
-        ("single_organiser", config.single_organiser.to_string()),
         ("media.base_url", media.base().to_owned()),
         ("media.s3", format!("{:?}", bucket(&media.s3))),
         ("public_url", format!("{:?}", config.public_url)),

@@ -259,15 +259,6 @@ pub mod templates {
         Email::new(to, "You offered a ticket", text).with_button("Open your account", link)
     }
 
-    /// A correction to a venue that another coordinator proposes.
-    pub fn correction(to: String, venue: &str, from: &str, text: &str) -> Email {
-        let text = format!(
-            "{from} proposes a correction to your venue \"{venue}\":\n\n{text}\n\n\
-             Only you and the operators can change the venue. To discuss it, write to {from}.\n"
-        );
-        Email::new(to, format!("Proposed correction to {venue}"), text)
-    }
-
     /// A notice that a webhook was disabled.
     pub fn webhook_given_up(to: String, webhook: &str) -> Email {
         let text = format!(

@@ -19,7 +19,7 @@ use parking_lot::Mutex;
 use super::message::{Sender, recipient, undeliverable};
 use super::{Email, Mailer, Refusal, SendError};
 
-/// The time limit of an e-mail, including a new connection. A proposal to correct a venue waits for its e-mail.
+/// The time limit of an e-mail, including a new connection.
 const TIMEOUT: Duration = Duration::from_secs(30);
 /// The time limit of the test whether an idle connection still works. A firewall may have dropped it silently.
 const IDLE_TEST_TIMEOUT: Duration = Duration::from_secs(2);

@@ -140,6 +140,11 @@ impl Library {
         found.ok_or(Failure::NotFound("image"))
     }
 
+    /// The images in this node's own store, also those that no event uses.
+    pub async fn list(&self) -> Vec<MediaHash> {
+        self.store.list().await
+    }
+
     /// Whether this node has a store of its own, and the image is not in it.
     pub async fn lacks(&self, hash: MediaHash) -> bool {
         self.peers.is_some() && !self.store.has(Name { hash, width: None }).await

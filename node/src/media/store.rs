@@ -12,6 +12,7 @@ use bytes::Bytes;
 use object_store::local::LocalFileSystem;
 use object_store::{Error, ObjectStore, ObjectStoreExt};
 
+use crate::process::blocking::blocking;
 use crate::process::disk_space::{LEFT_FREE, has_free};
 use crate::standby::Standby;
 
@@ -79,6 +80,15 @@ impl Store {
 
     pub async fn has(&self, name: Name) -> bool {
         self.objects.head(&path(name)).await.is_ok()
+    }
+
+    /// The stored images of this node's own directory.
+    pub async fn list(&self) -> Vec<MediaHash> {
+        let Some(dir) = self.dir.clone() else { return Vec::new() };
+        let entries = |dir: PathBuf| std::fs::read_dir(dir).into_iter().flatten().flatten();
+        // The name of a smaller version is no hash.
+        let hash_of = |file: std::fs::DirEntry| format!("img_{}", file.file_name().to_str()?).parse().ok();
+        blocking(move || Ok(entries(dir).flat_map(|folder| entries(folder.path())).filter_map(hash_of).collect())).await.unwrap_or_default()
     }
 
     /// Reads a part of a file; `None` when it does not exist or cannot be read.

@@ -105,7 +105,6 @@ pub fn venue() -> Venue {
         plan: None,
         capacity: 900,
         address: None,
-        owner: None,
         version: 1,
     }
 }

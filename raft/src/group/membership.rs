@@ -119,7 +119,7 @@ impl Group {
         self.core.set_manual_transfer(stays);
         let done = self.transfer_leader(to).await;
         self.core.set_manual_transfer(false);
-        done.map_err(|error| error.to_string())
+        done.map_err(|error| format!("{} did not move to {to}: {error}", self.core.id))
     }
 
     /// The leader of this group when leaders are spread evenly.

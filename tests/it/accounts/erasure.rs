@@ -33,7 +33,12 @@ async fn end_soon(organiser: &Client, event: &str) {
 
 #[tokio::test]
 async fn people_and_guests_are_erased_and_their_orders_stay() {
-    let options = Options { nodes: 1, can_be_armed: true, accounts: Accounts { erase_guests_after_days: 0 }, ..Options::default() };
+    let options = Options {
+        nodes: 1,
+        can_be_armed: true,
+        accounts: Accounts { erase_guests_after_days: 0, require_second_factor: false },
+        ..Options::default()
+    };
     let cluster = Cluster::start(options).expect("the node starts");
     let (visitor, (olga, _)) = (cluster.anonymous_client(1), people::organiser(&cluster, 1).await);
     let more = json!({"entry": {"doors_after_s": 0}, "refunds": {"who": "buyer"}});

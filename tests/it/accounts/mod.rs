@@ -1,9 +1,11 @@
 //! Accounts, guests, sessions, API keys and staff.
 
+mod attacks;
 pub mod audit;
 mod erasure;
 mod guests;
 mod keys;
+mod second_factor;
 mod sessions;
 mod staff;
 mod takeover;

@@ -7,11 +7,9 @@ use boxoffice_tests::people::{self, PASSWORD};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
 
-use crate::shared;
-
 #[tokio::test]
-async fn a_single_organiser_builds_a_team_and_sees_an_outage() {
-    let cluster = Cluster::start(Options { single_organiser: true, ..Options::default() }).expect("the cluster starts");
+async fn a_house_builds_a_team_and_sees_an_outage() {
+    let cluster = Cluster::start(Options::default()).expect("the cluster starts");
     let colleague = appoint(&cluster, "coordinator").await;
     assert_eq!(access_to_a_draft(&cluster, &colleague).await, [200, 200, 201]);
 
@@ -20,7 +18,7 @@ async fn a_single_organiser_builds_a_team_and_sees_an_outage() {
     let first = admin.get("/staff?limit=1").await.expect(200);
     let second = admin.get(&format!("/staff?cursor={}", first["next_cursor"].as_str().expect("a cursor"))).await.expect(200);
     assert_eq!([&first["data"][0]["role"], &second["data"][0]["role"]], ["coordinator", "operator"]);
-    assert_eq!([&first["single_organiser"], &second["has_more"]], [true, false]);
+    assert_eq!(second["has_more"], false);
     let _ = admin.post("/staff", &json!({"email": first["data"][0]["email"], "role": "customer"})).await.expect(200);
     assert_eq!(admin.get("/staff").await.expect(200)["data"], second["data"]);
 
@@ -34,11 +32,6 @@ async fn a_single_organiser_builds_a_team_and_sees_an_outage() {
         assert_eq!(reachable(&status), [true, false, false]);
         assert!(status["nodes"][1]["problem"].is_string() && status["groups"][0]["has_quorum"] == false, "{status}");
     }
-}
-
-#[tokio::test]
-async fn coordinators_of_different_organisers_share_nothing() {
-    assert_eq!(access_to_a_draft(shared::cluster(), &shared::coordinator()).await, [404, 404, 403]);
 }
 
 /// Gives a role to a new account, which works only once its address is confirmed. Returns its session at node 1.

@@ -40,7 +40,7 @@ async fn export(staff: &Client, path: &str) -> Vec<Vec<String>> {
 async fn audited(event: &str, object: &str) -> Vec<String> {
     let (operator, mut found) = (cluster().client(1, Role::Operator), Vec::new());
     for group in [0, cluster().group_of_event(event)] {
-        found.extend(entries(&operator, group, "done", |entry| entry["target"] == object).await);
+        found.extend(entries(&operator, group, "staff", |entry| entry["target"] == object).await);
     }
     found.iter().filter_map(|entry| Some(format!("{} {}", entry["action"].as_str()?, entry["detail"].as_str()?))).collect()
 }
@@ -99,7 +99,7 @@ async fn orders_are_sold_found_refunded_and_add_up_to_the_cent() {
     let total = ["gross", "refunded", "net", "tax"].map(|name| report["total"][name].as_i64().expect("an amount"));
     assert_eq!((total, &report["by_seller"][0]["takings"]["net"]), ([12_000, 4000, 8000, 1277], &json!(6000)));
     assert_eq!(staff.get(&format!("/event/{event}/sale")).await.expect(200)["takings"], report["total"]);
-    assert_eq!(staff.get("/user/event").await.expect(200)["data"][0]["revenue"]["amount"], 8000);
+    assert_eq!(shop::managed_events(&staff, |one| one["id"] == event.as_str()).await[0]["revenue"]["amount"], 8000);
     let rows = export(&staff, &format!("/event/{event}/order")).await;
     let sum = |column: usize| rows.iter().map(|row| row[column].replace('.', "").parse::<i64>().expect("an amount")).sum::<i64>();
     assert_eq!(([10, 12, 14, 15].map(sum), &*rows[1][4]), (total, "'=cmd|x"));
@@ -138,27 +138,4 @@ async fn a_steward_without_an_account_admits_by_name_and_undoes_a_scan() {
     assert!(audited(&event, &event).await.contains(&"data_exported door list".to_owned()));
     assert_eq!(staff.delete(&format!("/event/{event}/gate/North")).await.status, 204);
     let _ = steward.get(&format!("{door_list}?consistency=linearizable")).await.problem(404, "not_found");
-}
-
-#[tokio::test]
-async fn another_coordinator_finds_nothing() {
-    let (staff, other) = (coordinator(), coordinator());
-    let event = evening(&staff).await;
-    let order = sell(&staff, &event, &[0], json!({"in_person": "cash"})).await;
-    for read in ["order", "ticket", "report", "sale", "scan", "gate", "gate/ticket", "waitlist/entry", "promo"] {
-        let _ = other.get(&format!("/event/{event}/{read}")).await.problem(404, "not_found");
-    }
-    let hold = id(&shop::hold(&other, &event, &[1]).await.expect(201));
-    for (path, body) in [
-        (format!("/order/{}/print", id(&order)), json!({})),
-        (format!("/order/{}/resend", id(&order)), json!({})),
-        (format!("/event/{event}/gate/North/token"), json!({})),
-        (format!("/event/{event}/scan/undo"), json!({"ticket": order["tickets"][0]})),
-        (format!("/event/{event}/hold"), json!({"seats": [2], "in_person": true})),
-        (format!("/event/{event}/hold/{hold}/pay"), json!({"in_person": "free"})),
-    ] {
-        let _ = other.post(&path, &body).await.problem(404, "not_found");
-    }
-    let _ = change(&other, &event, json!({"name": "Mine"})).await.problem(404, "not_found");
-    assert_eq!(other.get("/user/event").await.expect(200)["data"], json!([]));
 }

@@ -164,8 +164,6 @@ async fn a_policy_can_change_only_within_its_bounds() {
         buyer(1).send(buyer(1).request("PATCH", &format!("/event/{event}/price")).json(&json!({}))).await.expect("a response").status,
         403
     );
-    let other = cluster().client(1, Role::Coordinator);
-    let _ = change(&other, &event, demand(1200, 1400)).await.problem(404, "not_found");
     let sales = json!([{"at": "2031-01-01T00:00:00Z", "sold": 0}, {"at": "2031-01-02T00:00:00Z", "sold": 6}]);
     let preview = staff.post(&format!("/event/{event}/price/preview"), &json!({"level": 0, "sales": sales})).await.expect(200);
     assert_eq!((&preview["sold"], &preview["policy"]["type"]), (&json!(6), &json!("demand")));

@@ -1,11 +1,10 @@
 //! Promo codes and allocations: discounts, refunds, and limits that hold under concurrent requests.
 
-use boxoffice_ledger::command::Role;
 use boxoffice_tests::http::{Client, Reply, TIMEOUT};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
 
-use crate::shared::{buyer, cluster, coordinator};
+use crate::shared::{buyer, coordinator};
 
 async fn hold_with(buyer: &Client, event: &str, seats: &[u32], code: &str) -> Reply {
     buyer.post(&format!("/event/{event}/hold"), &json!({"seats": seats, "promo": code})).await
@@ -77,13 +76,6 @@ async fn refusals_have_a_reason_and_codes_belong_to_their_coordinator() {
         let refused = hold_with(&somebody, &event, &[1], text).await.problem(422, "promo_refused");
         assert_eq!((&refused["reason"], &refused["errors"][0]["pointer"]), (&json!(reason), &json!("/promo")), "{text}");
     }
-    let other = cluster().client(1, Role::Coordinator);
-    let _ = other.get(&path).await.problem(404, "not_found");
-    let _ = other.post(&path, &json!({"code": "MINE", "amount": 5})).await.problem(404, "not_found");
-    let _ = other
-        .post(&format!("/event/{event}/allocation"), &json!({"name": "x", "action": "add", "seats": [1]}))
-        .await
-        .problem(404, "not_found");
     assert_eq!(somebody.get(&path).await.status, 403);
 }
 

@@ -51,7 +51,10 @@ async fn an_offer_lasts_for_hours_unless_the_organiser_chooses_its_time() {
     let (staff, (ada, _)) = (coordinator(), account(2, "ada").await);
     for (chosen, seconds) in [(None, 86_400), (Some(7200), 7200)] {
         let more = json!({"starts_at": at_second(30 * 86_400), "offer_ttl_s": chosen});
-        let (event, first) = (shop::put_on_sale(&staff, &Terms { more, ..Terms::free(1) }).await, buyer(1));
+        let (event, first) = (shop::put_on_sale(&staff, &Terms { more, ..Terms::free(3) }).await, buyer(1));
+        for seat in [2, 1] {
+            shop::buy(&first, &event, seat).await;
+        }
         let (hold, path) = (shop::id(&shop::hold(&first, &event, &[0]).await.expect(201)), format!("/event/{event}/waitlist"));
         let _ = ada.post(&path, &json!({"quantity": 1})).await.expect(200);
         let earliest = at_second(seconds - 10);

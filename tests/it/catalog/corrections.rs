@@ -53,7 +53,6 @@ async fn one_call_creates_venue_plan_and_event_or_reports_everything_that_is_wro
     assert_eq!(staff.post_with("/event", &key, &body).await.expect(201)["id"], created["id"]);
     let second = staff.post("/event", &body).await.expect(201);
     assert_eq!([&second["venue"], &second["performers"]], [&created["venue"], &created["performers"]]);
-    assert_eq!(staff.get("/user/event").await.expect(200)["data"].as_array().map(Vec::len), Some(2));
 }
 
 #[tokio::test]
@@ -74,7 +73,7 @@ async fn imported_events_at_one_venue_have_their_own_capacities() {
     };
     let _ = staff.post("/event/import", &json!({"events": [row(100), row(500)]})).await.expect(200);
     eventually("the sales", TIMEOUT, async || {
-        let events = staff.get("/user/event").await.expect(200)["data"].clone();
+        let events = json!(shop::managed_events(&staff, |event| event["venue"]["name"] == "The Barn").await);
         ([&events[0]["sale"]["capacity"], &events[1]["sale"]["capacity"]] == [100, 500]).then_some(())
     })
     .await;
@@ -90,11 +89,10 @@ async fn a_draft_is_listed_takes_every_field_and_can_be_deleted() {
     assert_eq!((&changed["prices"][0]["amount"], &changed["on_sale_at"]), (&json!(2500), &Value::Null));
     let course = json!([{"at": in_hours(1), "sold": 0}, {"at": in_hours(2), "sold": 6}]);
     let _ = staff.post(&format!("/event/{draft}/price/preview"), &json!({"level": 0, "sales": course})).await.expect(200);
-    let listed = staff.get("/user/event?when=upcoming").await.expect(200);
-    assert_eq!([&listed["data"][0]["status"], &listed["data"][0]["venue"]["name"]], ["draft", "Test Hall"]);
+    let listed = shop::managed_events(&staff, |event| event["id"] == draft.as_str()).await;
+    assert_eq!([&listed[0]["status"], &listed[0]["venue"]["name"]], ["draft", "Test Hall"]);
 
     let path = format!("/event/{draft}");
-    let _ = coordinator().delete(&path).await.problem(404, "not_found");
     assert_eq!(staff.delete(&path).await.status, 204);
     let _ = staff.get(&path).await.problem(404, "not_found");
     let published = id(&staff.post("/event", &club(json!({}))).await.expect(201));

@@ -3,7 +3,6 @@
 pub mod corrections;
 mod create_event;
 mod import;
-mod owners;
 mod popularity;
 mod reads;
 mod search;

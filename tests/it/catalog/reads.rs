@@ -351,6 +351,4 @@ async fn a_postponed_event_keeps_its_tickets_and_shows_its_previous_start() {
     assert_eq!(shop::tickets(&somebody).await.0.len(), 1);
     let again = owner.post(&path, &json!({"starts_at": "2031-12-24T18:00:00Z"})).await;
     assert_eq!(again.problem(422, "validation_failed")["errors"][0]["pointer"], "/starts_at");
-    let stranger = cluster().client(1, Role::Coordinator);
-    let _ = stranger.post(&path, &json!({"starts_at": "2032-12-24T18:00:00Z"})).await.problem(404, "not_found");
 }

@@ -57,7 +57,7 @@ async fn a_draft_is_shown_to_its_owner_only() {
     let path = format!("/event/{}", shop::id(&draft));
     assert_eq!(owner.get(&path).await.expect(200)["status"], "draft");
     let _ = buyer(1).get(&path).await.problem(404, "not_found");
-    let _ = cluster().client(2, Role::Coordinator).get(&path).await.problem(404, "not_found");
+    let _ = cluster().client(2, Role::Coordinator).get(&path).await.expect(200);
     let listed = buyer(1).get("/event?limit=100").await.expect(200);
     assert!(!listed.to_string().contains("The Secret Draft"));
     // Once it is published, everybody can see it.

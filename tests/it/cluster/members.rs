@@ -206,6 +206,7 @@ async fn the_last_copy_of_images_and_webhook_messages_survives_a_replacement() {
     let (staff, receiver) = (cluster.client(1, Role::Coordinator), Receiver::start(503).await.expect("a receiver"));
     let hook = shop::id(&staff.post("/webhook", &json!({"url": receiver.url(), "types": ["order.confirmed"]})).await.expect(201));
     let image = shop::id(&uploaded(&staff, "image/png", picture(64, 32, image::ImageFormat::Png)).await);
+    let unused = shop::id(&uploaded(&staff, "image/png", picture(64, 16, image::ImageFormat::Png)).await);
     let event = shop::put_on_sale(&staff, &Terms { more: json!({"images": [image]}), ..Terms::free(200) }).await;
     let (operator, group, mut sold) = (cluster.client(1, Role::Operator), cluster.group_of_event(&event), 0);
     let is_purged = |line: &str| line.starts_with(&format!("boxoffice_group_purged_index{{group=\"{group}\"")) && !line.ends_with(" 0");
@@ -225,5 +226,7 @@ async fn the_last_copy_of_images_and_webhook_messages_survives_a_replacement() {
     let orders = || receiver.accepted().iter().filter(|message| message.json()["type"] == "order.confirmed").count();
     shop::eventually("all orders", SOON, async || (orders() == sold as usize).then_some(())).await;
     assert_eq!(receiver.accepted().len(), orders(), "there is no gap");
-    assert_eq!(shown(&cluster, 2, &format!("/media/{image}")).await.0, 64);
+    for image in [image, unused] {
+        assert_eq!(shown(&cluster, 2, &format!("/media/{image}")).await.0, 64);
+    }
 }

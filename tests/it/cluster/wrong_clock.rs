@@ -141,7 +141,7 @@ async fn a_clock_that_is_a_year_ahead_erases_nobody_and_its_close_can_be_put_rig
     if faketime::library().is_none() {
         return skip("faketime", "install libfaketime");
     }
-    let (clocks, accounts) = (vec!["+0".to_owned()], Accounts { erase_guests_after_days: 0 });
+    let (clocks, accounts) = (vec!["+0".to_owned()], Accounts { erase_guests_after_days: 0, require_second_factor: false });
     let cluster = Cluster::start(Options { nodes: 1, clocks, accounts, ..Options::default() }).expect("the node starts");
     let restart_at = |offset: &str| {
         cluster.kill(1);

@@ -2,7 +2,7 @@
 
 use boxoffice_bench::seating_plan;
 use boxoffice_tests::http::{Client, TIMEOUT};
-use boxoffice_tests::people::{link, organiser};
+use boxoffice_tests::people::link;
 use boxoffice_tests::shop::{self, CARD_THAT_PAYS, Terms, id};
 use serde_json::{Value, json};
 
@@ -19,10 +19,6 @@ impl Script<'_, '_> {
         self.call(&staff, "getVenue", &[("id", &venue)], Value::Null).await;
         let tag = self.tag.clone();
         self.call(&staff, "changeVenue", &[("id", &venue), ("If-Match", &tag)], json!({"name": "Arena North West"})).await;
-        let owner = organiser(self.cluster, 1).await.0;
-        let other = json!({"name": "Arena East", "city": "Ulm", "country": "DE", "time_zone": "Europe/Berlin"});
-        let other = id(&self.call(&owner, "createVenue", &[], other).await);
-        self.call(&staff, "proposeCorrection", &[("id", &other)], json!({"text": "It is in the west."})).await;
         self.call(&staff, "putPlan", &[("id", &venue)], seating_plan::plan(SEATS)).await;
         self.call(&staff, "listVenues", &[("limit", "1")], Value::Null).await;
         let performer = json!({"name": "The Midnight Radio", "genre": "Rock"});

@@ -54,10 +54,6 @@ impl Script<'_, '_> {
         let visitor = self.visitor.clone();
         let event = self.on_sale(venue, Terms::free(SEATS)).await;
         let link = self.guest(&event, &new_email("gus")).await;
-        let mistyped = self.call(&visitor, "openGuest", &[], json!({"email": new_email("guss")})).await;
-        let guest = as_person(&visitor, &mistyped);
-        self.order(&guest, &event).await;
-        self.call(&guest, "requestEmailChange", &[], json!({"email": new_email("guest")})).await;
         self.call(&visitor, "openGuestLink", &[], json!({"token": link})).await;
         self.call(&visitor, "claimGuest", &[], json!({"token": link, "password": PASSWORD})).await;
         let (email, owner) = self.account("owner").await;
@@ -113,6 +109,9 @@ impl Script<'_, '_> {
         let seats: Vec<u32> = (0..SEATS).collect();
         let hold = id(&self.call(&buyer, "createHold", &path, json!({"seats": seats})).await);
         self.call(&fan, "joinWaitlist", &path, json!({"quantity": 2})).await;
+        let (tout, staff) = (self.cluster.new_token(Role::Customer), self.cluster.client(1, Role::Coordinator));
+        self.call(&fan.with_token(&tout.token), "joinWaitlist", &path, json!({"quantity": 1})).await;
+        self.call(&staff, "removeWaitingBuyer", &[path[0], ("user", &tout.user)], Value::Null).await;
         self.call(&buyer, "releaseHold", &[path[0], ("hold", &hold)], Value::Null).await;
         self.call(&fan, "getWaitlistEntry", &path, Value::Null).await;
         self.call(&fan, "listWaitlists", &[], Value::Null).await;

@@ -2,7 +2,7 @@
 
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::http::{Client, TIMEOUT};
-use boxoffice_tests::people::{PASSWORD, as_person, first_admin_token, link, new_email, token};
+use boxoffice_tests::people::{PASSWORD, as_person, first_admin_token, link, new_email, token, totp_code, with_role};
 use boxoffice_tests::shop::{self, id};
 use serde_json::{Value, json};
 
@@ -64,6 +64,12 @@ impl Script<'_, '_> {
         self.call(&visitor, "undoEmailChange", &[], json!({"token": mailed, "password": OTHER_PASSWORD})).await;
         let admin = self.cluster.client(1, Role::Admin);
         self.call(&admin, "setRole", &[("id", &id(&account))], json!({"role": "gate"})).await;
+        let (seller, person) = with_role(cluster, 1, "seller").await;
+        let key = self.call(&seller, "beginTotp", &[], json!({"password": PASSWORD})).await;
+        self.call(&seller, "confirmTotp", &[], json!({"code": totp_code(&key, 0)})).await;
+        for operation in ["removeTotp", "suspendUser", "unsuspendUser"] {
+            self.call(&admin, operation, &[("id", &person.id)], Value::Null).await;
+        }
         self.call(&admin, "setStaffRole", &[], json!({"email": email, "role": "gate"})).await;
         self.call(&admin, "listStaff", &[("limit", "1")], Value::Null).await;
         let (_, leaving) = self.account("lea").await;

@@ -77,7 +77,7 @@ async fn the_production_guide_leads_to_a_sold_ticket() {
     let admin = json!({"token": people::token(&link, "claim"), "email": "boss@example.net", "name": "Boss", "password": people::PASSWORD});
     let _ = visitor.post("/admin/claim", &admin).await.expect(201);
     let admin = people::as_person(&visitor, &people::log_in(&visitor, "boss@example.net", people::PASSWORD).await.expect(201));
-    let event = shop::put_on_sale(&admin, &Terms::free(4).priced(2500)).await;
+    let event = shop::put_on_sale(&people::enrol(&admin).await.0, &Terms::free(4).priced(2500)).await;
     let order = shop::buy(&people::guest(&visitor, "ada@example.net").await, &event, 0).await;
     assert_eq!((&order["state"], provider.ledger().await.len()), (&json!("confirmed"), 1), "{order}");
     let has_ticket = |message: &String| message.contains("To: ada@example.net") && message.contains(&balancer.url());

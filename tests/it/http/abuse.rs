@@ -212,22 +212,10 @@ async fn no_response_tells_who_has_an_account() {
     assert_eq!(people::log_in(&client, &ada.email, PASSWORD).await.status, 201);
 }
 
-/// 29: of a concurrent refund and scan, and of two concurrent refunds, only one succeeds.
 #[tokio::test]
-async fn a_ticket_is_used_or_refunded_but_never_both() {
-    let staff = coordinator();
-    let more = json!({"starts_at": crate::tickets::scan::at_second(crate::tickets::scan::SOON), "refunds": {"who": "buyer"}});
-    let event = shop::put_on_sale(&staff, &Terms { more, ..Terms::free(12) }).await;
-    let ada = buyer(1);
-    for seat in 0..6 {
-        let ticket = shop::buy(&ada, &event, seat).await["tickets"][0].as_str().expect("a ticket").to_owned();
-        let shown = ada.get(&format!("/user/ticket/{ticket}")).await.expect(200);
-        let scan = json!({"code": shown["code"], "gate": "North", "nonce": new_key(), "event": event});
-        let refund =
-            async |node| ada.moved_to(&cluster().url(node)).post(&format!("/user/ticket/{ticket}/refund"), &json!({})).await.status;
-        let scanned = async { staff.send(staff.request("POST", "/scan").json(&scan)).await.expect("a response").status };
-        let (scanned, one, two) = futures::join!(scanned, refund(2), refund(3));
-        let refunds = [one, two].into_iter().filter(|status| *status == 201).count();
-        assert_eq!(refunds + usize::from(scanned == 200), 1, "scan {scanned}, refunds {one} and {two}");
-    }
+async fn a_buyer_who_may_have_passed_an_offline_gate_cannot_refund_herself() {
+    let more = json!({"starts_at": shop::in_an_hour(), "refunds": {"who": "buyer"}});
+    let (event, ada) = (shop::put_on_sale(&coordinator(), &Terms { more, ..Terms::free(2) }).await, buyer(1));
+    let order = shop::id(&shop::buy(&ada, &event, 0).await);
+    let _ = ada.post(&format!("/order/{order}/refund"), &json!({})).await.problem(409, "wrong_state");
 }

@@ -129,7 +129,6 @@ async fn one_network_does_not_freeze_the_admission_and_staff_void_its_places() {
     assert_eq!(inside.iter().map(|one| &one["in_network"]).collect::<Vec<_>>(), [4, 4, 4, 4, 1, 1]);
     let people: Vec<&Value> = inside[..4].iter().map(|one| &one["person"]).collect();
     let (path, body) = (format!("{}/void", queue.path()), json!({"people": people, "reason": "Bots."}));
-    let _ = self::staff().post(&path, &body).await.problem(404, "not_found");
     let _ = staff.post(&path, &json!({"people": ["0".repeat(32)], "reason": "Typo."})).await.problem(422, "validation_failed");
     let _ = staff.post(&path, &body).await.expect(204);
     let _ = bots[0].enter().await.problem(409, "not_in_queue");

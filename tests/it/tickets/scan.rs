@@ -149,7 +149,7 @@ async fn an_invalid_code_is_refused_with_the_reason() {
     // A code of another event, with and without the same coordinator.
     let elsewhere = shop::put_on_sale(&staff, &tonight(4)).await;
     refused(scan(&staff, &elsewhere, "North", &new_key(), &good).await, "wrong_event");
-    let stranger = coordinator();
+    let stranger = cluster().client(1, Role::Gate);
     refused(scan_body(&stranger, &json!({"code": good, "gate": "North", "nonce": "x"})).await, "wrong_event");
     let _ = scan(&stranger, &event, "North", "x", &good).await.problem(404, "not_found");
     // Gate staff can scan only at gates where the coordinator has registered them.
@@ -169,38 +169,20 @@ async fn an_invalid_code_is_refused_with_the_reason() {
     let _ = scan(&staff, &event, "North", "n1", &good).await.expect(200);
 }
 
-/// A coordinator who helps at another organiser's event scans like gate staff.
 #[tokio::test]
-async fn a_coordinator_scans_at_another_organisers_gate_where_they_are_registered() {
+async fn a_refunded_ticket_is_refused() {
     let staff = coordinator();
-    let event = shop::put_on_sale(&staff, &tonight(2)).await;
-    let somebody = buyer(1);
-    let good = code(&somebody, &bought(&somebody, &event, 0).await).await;
-    let account = cluster().new_token(Role::Coordinator);
-    let helper = staff.with_token(&account.token);
-    let _ = scan(&helper, &event, "North", "n1", &good).await.problem(404, "not_found");
-    register(&staff, &event, "North", &account.user).await;
-    let _ = scan(&helper, &event, "North", "n1", &good).await.expect(200);
-    let _ = helper.get(&format!("/event/{event}/gate")).await.expect(200);
-    let _ = helper.get(&format!("/event/{event}/scan")).await.problem(404, "not_found");
-}
-
-#[tokio::test]
-async fn a_refunded_ticket_is_refused_and_a_used_one_is_not_refunded() {
-    let staff = coordinator();
-    let more = json!({"starts_at": at_second(SOON), "refunds": {"who": "buyer"}});
+    let more = json!({"starts_at": at_second(SOON), "refunds": {"who": "staff"}});
     let event = shop::put_on_sale(&staff, &Terms { more, ..Terms::free(4) }).await;
     let somebody = buyer(3);
-    let (given_back, used) = (bought(&somebody, &event, 0).await, bought(&somebody, &event, 1).await);
+    let order = shop::buy(&somebody, &event, 0).await;
+    let given_back = order["tickets"][0].as_str().expect("a ticket").to_owned();
     let dead = code(&somebody, &given_back).await;
-    let _ = somebody.post(&format!("/user/ticket/{given_back}/refund"), &json!({})).await.expect(201);
+    let _ = staff.post(&format!("/order/{}/refund", shop::id(&order)), &json!({})).await.expect(201);
     refused(scan(&staff, &event, "North", "n1", &dead).await, "void");
     let _ = somebody.get(&format!("/user/ticket/{given_back}.svg")).await.problem(409, "wrong_state");
     let gate = staff.get(&format!("/event/{event}/gate?consistency=linearizable")).await.expect(200);
     assert_eq!(gate["revoked"], json!([[given_back, null]]), "{gate}");
-
-    let _ = scan(&staff, &event, "North", "n2", &code(&somebody, &used).await).await.expect(200);
-    let _ = somebody.post(&format!("/user/ticket/{used}/refund"), &json!({})).await.problem(409, "wrong_state");
 }
 
 #[tokio::test]
@@ -312,7 +294,6 @@ async fn gates_work_offline_and_upload_scans_later() {
     let mut reasons: Vec<&str> = reasons.collect();
     reasons.sort_unstable();
     assert_eq!(reasons, ["already_used", "already_used", "bad_code"]);
-    let _ = coordinator().get(&format!("/event/{event}/scan")).await.problem(404, "not_found");
 }
 
 #[tokio::test]
@@ -355,7 +336,6 @@ async fn tickets_are_listed_by_time_and_for_the_coordinator() {
     assert_eq!((&list["data"][0]["id"], &list["data"][0]["last_scan"]["gate"]), (&new.as_str().into(), &"North".into()), "{list}");
     assert_eq!(staff.get(&format!("/event/{coming}/ticket?state=issued")).await.expect(200)["data"], json!([]));
     let _ = somebody.get(&format!("/event/{coming}/ticket")).await.problem(403, "forbidden");
-    let _ = coordinator().get(&format!("/event/{coming}/ticket")).await.problem(404, "not_found");
 }
 
 #[tokio::test]
@@ -364,10 +344,6 @@ async fn a_copied_code_no_longer_admits_once_it_is_replaced() {
     let event = shop::put_on_sale(&staff, &tonight(1)).await;
     let guest = people::as_person(&visitor, &visitor.post("/user/guest", &json!({"email": people::new_email("gsu")})).await.expect(201));
     let ticket = bought(&guest, &event, 0).await;
-    let mailed = code(&guest, &ticket).await;
-    let guest = people::as_person(&visitor, &guest.post("/user/email", &json!({"email": people::new_email("gus")})).await.expect(200));
-    refused(scan(&staff, &event, "North", "n1", &mailed).await, "transferred");
-
     let (copied, path) = (code(&guest, &ticket).await, format!("/user/ticket/{ticket}/reissue"));
     let _ = buyer(1).post(&path, &json!({})).await.problem(404, "not_found");
     let _ = guest.post(&path, &json!({})).await.expect(204);

@@ -19,7 +19,6 @@ pub struct Options {
     pub shards: u32,
     pub first_shard: u32,
     pub accounts: Accounts,
-    pub single_organiser: bool,
     /// Rate limits.
     pub limits: Limits,
     /// The timers and sizes of Raft.
@@ -74,8 +73,7 @@ impl Default for Options {
             // Slower than the defaults, because three unoptimised nodes and a compiler may share two cores.
             raft: RaftTuning { segment_mib: 8, heartbeat_ms: 150, election_min_ms: 600, election_max_ms: 1200, ..RaftTuning::default() },
             archive: Archive::default(),
-            accounts: Accounts::default(),
-            single_organiser: false,
+            accounts: Accounts { require_second_factor: false, ..Accounts::default() },
             changes: Changes::default(),
             takes_payments: true,
             authentication_timeout_s: None,

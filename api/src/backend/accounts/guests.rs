@@ -1,22 +1,25 @@
 //! Guests: people who buy with an e-mail address and without a password (`docs/decisions/0010`).
 
 use async_trait::async_trait;
-use boxoffice_ledger::ids::{Request, SessionId};
+use boxoffice_ledger::ids::{Request, SessionId, UserId};
 
-use crate::backend::{Account, BackendResult, Caller, Context, OpenedSession, Visitor, Written};
+use crate::backend::{BackendResult, Caller, Context, OpenedSession, Visitor, Written};
 
 /// Guests. Only a person who can read the mail of an address learns whether it has an account.
 #[async_trait]
 pub trait Guests: Send + Sync + 'static {
     /// Creates a separate guest account for this e-mail address, and opens a session.
     async fn open_guest(&self, cx: Context, email: &str, name: String, visitor: Visitor) -> BackendResult<OpenedSession>;
-    /// Changes the e-mail address of a guest, if `session` is the guest's first session. All other access to the tickets ends.
-    async fn correct_guest(&self, cx: Context, caller: Caller, session: SessionId, email: &str) -> BackendResult<Account>;
     /// Opens a session of the guest for whom a link was mailed.
-    async fn open_guest_link(&self, cx: Context, token: &str, visitor: Visitor) -> BackendResult<OpenedSession>;
+    async fn open_guest_link(&self, cx: Context, token: &str) -> BackendResult<OpenedSession>;
     /// Turns a guest into a customer with a password, given the token of a mailed link. Refused if the e-mail address has an account.
     async fn claim_guest(&self, cx: Context, request: Request, token: &str, password: String) -> BackendResult<Written<()>>;
     /// Moves a guest's tickets to the caller, given the token of a mailed link. Both must have the same e-mail address. Can be repeated.
     /// Returns the number of moved tickets.
     async fn hand_over_guest(&self, cx: Context, caller: Caller, token: &str) -> BackendResult<u32>;
+}
+
+/// The session in which a guest's address was typed. Anybody can type any address; all other sessions come from the mailed link.
+pub fn unproved_session(guest: UserId) -> SessionId {
+    SessionId(guest.0)
 }

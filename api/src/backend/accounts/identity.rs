@@ -1,7 +1,7 @@
 //! Accounts, sessions, passwords, API keys, and the cluster's signing keys.
 
 use async_trait::async_trait;
-use boxoffice_ledger::audit::AuditEntry;
+use boxoffice_ledger::audit::{AuditEntry, Trail};
 use boxoffice_ledger::catalog::KeyEpoch;
 use boxoffice_ledger::command::{Role, Scope, Scopes};
 use boxoffice_ledger::ids::{KeyId, Request, SessionId, UserId};
@@ -107,15 +107,6 @@ impl KeyView {
     }
 }
 
-/// The audit trails of a group.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Trail {
-    /// Actions that were performed.
-    Done,
-    /// Requests that were denied.
-    Denied,
-}
-
 /// A page of a group's audit trail.
 #[derive(Clone, Debug)]
 pub struct AuditPage {
@@ -142,11 +133,18 @@ pub trait Identity: Send + Sync + 'static {
     async fn set_role(&self, write: WriteContext, user: UserId, role: Role) -> BackendResult<Written<Account>>;
 
     /// Checks the credentials and opens a session. Takes the same time whether or not the account exists.
-    async fn log_in(&self, cx: Context, email: &str, password: String, visitor: Visitor) -> BackendResult<OpenedSession>;
+    async fn log_in(
+        &self,
+        cx: Context,
+        email: &str,
+        password: String,
+        code: Option<String>,
+        visitor: Visitor,
+    ) -> BackendResult<OpenedSession>;
     /// Exchanges a refresh token for the next one. If a token is used a second time, its session ends.
     async fn refresh(&self, cx: Context, token: &str) -> BackendResult<OpenedSession>;
-    /// The account that last logged in on the device with this credential. `None` if the credential is not valid. Cheap.
-    fn owner_of_device(&self, text: &str) -> Option<UserId>;
+    /// The account with this address, if it has logged in on the device with this credential.
+    async fn known_device(&self, cx: Context, email: &str, device: Option<&str>) -> BackendResult<Option<UserId>>;
     /// A new credential for a device on which the owner of this account has entered the password. `known` is the device's present
     /// credential, which stays valid for other accounts.
     fn new_device(&self, account: &Account, known: Option<&str>) -> String;

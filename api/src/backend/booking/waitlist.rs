@@ -1,7 +1,7 @@
 //! Waiting lists of sold-out events.
 
 use async_trait::async_trait;
-use boxoffice_ledger::ids::{EventId, PersonId};
+use boxoffice_ledger::ids::{EventId, PersonId, UserId};
 use boxoffice_ledger::seats::WaitlistView;
 
 use crate::backend::{BackendResult, Caller, Context, Read, WriteContext, Written};
@@ -23,8 +23,8 @@ pub struct WaitlistInput {
 pub trait Waitlists: Send + Sync + 'static {
     /// Puts the caller on an event's waiting list, or changes what they wait for.
     async fn join_waitlist(&self, write: WriteContext, event: EventId, input: WaitlistInput) -> BackendResult<Written<WaitlistView>>;
-    /// Takes the caller off an event's waiting list. Releases the seats that are held for them.
-    async fn leave_waitlist(&self, write: WriteContext, event: EventId) -> BackendResult<Written<()>>;
+    /// Takes a buyer off an event's waiting list, and releases the seats that are held for them. It is audited unless that is the caller.
+    async fn leave_waitlist(&self, write: WriteContext, event: EventId, user: UserId) -> BackendResult<Written<()>>;
     /// The caller's entry in an event's waiting list.
     async fn waitlist_entry(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<WaitlistView>>;
     /// The caller's entries in the waiting lists of all events that can still sell.

@@ -65,8 +65,6 @@ pub trait Events: Send + Sync + 'static {
     ) -> BackendResult<Read<Page<EventView>>>;
     /// One event. Only those who manage it see a draft.
     async fn event(&self, cx: Context, caller: Option<Caller>, event: EventId) -> BackendResult<Read<EventView>>;
-    /// An event that the caller manages. It is not found otherwise.
-    async fn managed_event(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<EventView>>;
     /// The events that the caller manages, including drafts: upcoming ones with the next first, then past ones with the last first.
     async fn managed_events(
         &self,

@@ -7,7 +7,7 @@ use boxoffice_ledger::command::{Performer, Venue};
 use boxoffice_ledger::ids::{EventId, PerformerId, PlanHash, VenueId};
 use boxoffice_ledger::model::plan::Plan;
 
-use crate::backend::{BackendResult, Caller, Context, Page, PerformerInput, Read, SeatMap, VenueInput, WriteContext, Written};
+use crate::backend::{BackendResult, Context, Page, PerformerInput, Read, SeatMap, VenueInput, WriteContext, Written};
 
 #[async_trait]
 pub trait Catalog: Send + Sync + 'static {
@@ -18,15 +18,13 @@ pub trait Catalog: Send + Sync + 'static {
     /// Venues, ordered by id.
     async fn venues(&self, cx: Context, limit: usize, cursor: Option<&str>) -> BackendResult<Read<Page<Arc<Venue>>>>;
     async fn venue(&self, cx: Context, venue: VenueId) -> BackendResult<Read<Arc<Venue>>>;
-    /// The venue with this name in this city that the caller would use for a new event. Case and accents do not matter.
-    async fn find_venue(&self, cx: Context, caller: Caller, name: &str, city: &str) -> BackendResult<Option<Arc<Venue>>>;
+    /// The venue with this name in this city, however both are spelled.
+    async fn find_venue(&self, cx: Context, name: &str, city: &str) -> BackendResult<Option<Arc<Venue>>>;
     /// Stores a seating plan that events can then name by its hash.
     async fn store_plan(&self, cx: Context, plan: &Plan) -> BackendResult<PlanHash>;
     /// Creates a venue (`target` is `None`), or changes the one that is at the given version.
     async fn put_venue(&self, write: WriteContext, target: Option<(VenueId, u64)>, input: VenueInput)
     -> BackendResult<Written<Arc<Venue>>>;
-    /// E-mails a proposed correction to the owner of a venue.
-    async fn propose_correction(&self, cx: Context, caller: Caller, venue: VenueId, text: String) -> BackendResult<()>;
     /// Sets the seating plan of a venue.
     async fn put_plan(&self, write: WriteContext, venue: VenueId, plan: Plan) -> BackendResult<Written<Arc<Venue>>>;
     /// Performers, ordered by id.

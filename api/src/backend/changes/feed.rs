@@ -38,8 +38,6 @@ pub struct ChangeView {
     /// Timestamp of its entry.
     pub at: Timestamp,
     pub change: Change,
-    /// Whether the reader may see the user.
-    pub with_user: bool,
     /// For a price change, the event's currency.
     pub currency: Option<Currency>,
 }
@@ -56,7 +54,7 @@ pub struct ChangePage {
     pub is_end: bool,
 }
 
-/// The feed of changes. Operators see all changes. Coordinators see those of their own events, without the users.
+/// The feed of changes.
 #[async_trait]
 pub trait ChangeFeed: Send + Sync + 'static {
     /// At most `limit` changes.

@@ -72,7 +72,7 @@ pub struct Report {
     pub by_seller: BTreeMap<(Date, UserId, Tender), Takings>,
 }
 
-/// All calls except [`Records::people`] fail with "not found" unless the caller manages the event.
+/// The routes check the role. Exports need a coordinator.
 #[async_trait]
 pub trait Records: Send + Sync + 'static {
     /// Orders, newest first.

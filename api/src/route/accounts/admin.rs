@@ -2,6 +2,7 @@
 
 use axum::extract::State;
 use axum::http::StatusCode;
+use boxoffice_ledger::audit::Trail;
 use boxoffice_ledger::audit::{AuditAction, AuditEntry};
 use boxoffice_ledger::ids::{Hex, UserId};
 use boxoffice_ledger::limits::PERSON_NAME_CHARS_MAX;
@@ -12,12 +13,11 @@ use serde_json::{Value, json};
 
 use super::users::{AccountOut, new_account};
 use crate::auth::password;
-use crate::backend::{AuditPage, Context, Trail, WriteContext};
+use crate::backend::{AuditPage, Context, WriteContext};
 use crate::endpoint::extract::{AnonymousWrite, Json, Linearizable, Number, Paging, Query, number};
 use crate::endpoint::response::{JsonResponse, JsonResult};
 use crate::endpoint::{ADMIN, NO_SCOPE, OPERATE, OPERATOR, PUBLIC, Routes};
 use crate::http::error::Code::{EmailTaken, LinkExpired, NotFound, QuotaExceeded, TooSoon, WrongState};
-use crate::http::error::HttpProblem;
 use crate::http::json;
 use crate::http::json::{LINE, ListOut, Named, Rfc3339, Text};
 use crate::state::App;
@@ -90,9 +90,9 @@ async fn public_keys(State(app): State<App>) -> JsonResponse<KeySetOut> {
 struct AuditQuery {
     /// The group. The default is the first one with an audit trail.
     group: Option<Number<u32>>,
-    /// Return performed actions (the default), or denied requests.
-    #[schemars(extend("enum" = ["done", "denied"]))]
-    trail: Option<String>,
+    /// `done` (the default): decisions about roles, events, refunds and nodes. `staff`: their log-ins, own accounts and routine work.
+    /// `customers`: their own accounts. `denied`: requests that got 403.
+    trail: Option<Named<Trail>>,
 }
 
 async fn audit(
@@ -101,11 +101,7 @@ async fn audit(
     Query(query): Query<AuditQuery>,
     paging: Paging,
 ) -> JsonResult<AuditOut<'static>> {
-    let trail = match query.trail.as_deref() {
-        None | Some("done") => Trail::Done,
-        Some("denied") => Trail::Denied,
-        Some(_) => return Err(HttpProblem::field("?trail", "invalid", "must be done or denied")),
-    };
+    let trail = query.trail.map_or(Trail::Done, |trail| trail.0);
     let found = app.backend.audit(cx, query.group.map(|group| group.0), trail, paging.position(number)?, paging.limit).await?;
     let page = AuditOut::new(&found.value);
     let next = page.next_cursor().map(str::to_owned);

@@ -74,18 +74,12 @@ async fn open(
     app.limits.guest(from)?;
     // Order e-mails go to this address.
     app.limits.mail_for("guest", &email, from)?;
-    let opened = app.backend.open_guest(cx, &email, name, visitor(from, &headers)).await?;
+    let opened = app.backend.open_guest(cx, &email, name, visitor(&app, from, &headers)).await?;
     Ok(session_response(&app, &opened, body.refresh)?.status(StatusCode::CREATED))
 }
 
-async fn open_link(
-    State(app): State<App>,
-    cx: Context,
-    ClientAddress(from): ClientAddress,
-    headers: HeaderMap,
-    Json(body): Json<GuestLinkBody>,
-) -> JsonResult<SessionOut<'static>> {
-    let opened = app.backend.open_guest_link(cx, &body.token, visitor(from, &headers)).await?;
+async fn open_link(State(app): State<App>, cx: Context, Json(body): Json<GuestLinkBody>) -> JsonResult<SessionOut<'static>> {
+    let opened = app.backend.open_guest_link(cx, &body.token).await?;
     Ok(session_response(&app, &opened, body.refresh)?.status(StatusCode::CREATED))
 }
 

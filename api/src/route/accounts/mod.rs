@@ -6,4 +6,5 @@ pub mod keys;
 pub mod personal_data;
 pub mod sessions;
 pub mod staff;
+pub mod totp;
 pub mod users;

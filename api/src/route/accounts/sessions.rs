@@ -14,7 +14,7 @@ use serde_json::json;
 use super::users::AccountOut;
 use crate::auth::password;
 use crate::backend::{Account, Caller, Context, Failure, Grant, OpenedSession, SessionView, Visitor, WriteContext};
-use crate::endpoint::authenticate::{DEVICE_COOKIE, REFRESH_COOKIE, SESSION_COOKIE, cookie, cross_site, known_device, same_origin};
+use crate::endpoint::authenticate::{DEVICE_COOKIE, REFRESH_COOKIE, SESSION_COOKIE, cookie, cookie_prefix, cross_site, same_origin};
 use crate::endpoint::extract::{ClientAddress, Json, Linearizable, Path, Query};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{GUEST, NO_SCOPE, OPTIONAL, PUBLIC, Routes};
@@ -39,7 +39,7 @@ pub fn routes(routes: &mut Routes) {
         .request(json!({"email": "ada@example.com", "password": "correct horse battery"}))
         .response(201, "The session, with its first access token.")
         .header("Set-Cookie", true)
-        .problems(&[BadCredentials]);
+        .problems(&[BadCredentials, Code::SecondFactorRequired, Code::WrongCode, Code::AccountSuspended]);
     routes
         .get("/session", GUEST, NO_SCOPE, list)
         .summary("listSessions", "List the caller's sessions")
@@ -83,11 +83,14 @@ async fn log_in(
     Json(body): Json<LoginBody>,
 ) -> JsonResult<SessionOut<'static>> {
     let address = email(&body.email).ok_or_else(bad_credentials)?;
-    app.limits.login_account(&address, known_device(&app, &request), from)?;
+    let visitor = visitor(&app, from, &request);
+    let device = app.backend.known_device(cx, &address, visitor.device.as_deref()).await?;
+    app.limits.login(device, from)?;
+    app.limits.login_account(&address, device, from)?;
     if body.password.chars().count() > *password::CHARS.end() {
         return Err(bad_credentials());
     }
-    let opened = app.backend.log_in(cx, &address, body.password, visitor(from, &request)).await?;
+    let opened = app.backend.log_in(cx, &address, body.password, body.code, visitor).await?;
     Ok(session_response(&app, &opened, body.refresh)?.status(StatusCode::CREATED))
 }
 
@@ -99,7 +102,7 @@ async fn refresh(
 ) -> JsonResult<SessionOut<'static>> {
     let (token, in_body) = match &body.refresh_token {
         Some(token) => (token.as_str(), true),
-        None => (cookie(&request, REFRESH_COOKIE).ok_or_else(HttpProblem::unauthenticated)?, false),
+        None => (cookie(&app, &request, REFRESH_COOKIE).ok_or_else(HttpProblem::unauthenticated)?, false),
     };
     if !in_body && !same_origin(&request) {
         return Err(cross_site());
@@ -138,7 +141,7 @@ async fn log_out(
     set_cookie(&app, &mut response, SESSION_COOKIE, "/", "", 0);
     set_cookie(&app, &mut response, REFRESH_COOKIE, "/session", "", 0);
     if all {
-        let done = app.backend.end_sessions(write?, cookie(&request, DEVICE_COOKIE)).await?;
+        let done = app.backend.end_sessions(write?, cookie(&app, &request, DEVICE_COOKIE)).await?;
         // The owner logged out here, so the browser stays a known device.
         if let Some(device) = &done.value {
             set_device(&app, &mut response, device);
@@ -147,7 +150,7 @@ async fn log_out(
         return Ok(NoContent(response));
     }
     let by_token = cx.grant.and_then(|grant| Some((grant.caller.user, grant.session?)));
-    let by_cookie = || app.backend.session_of(cookie(&request, REFRESH_COOKIE)?);
+    let by_cookie = || app.backend.session_of(cookie(&app, &request, REFRESH_COOKIE)?);
     let Some((user, session)) = by_token.or_else(by_cookie) else { return Ok(NoContent(response)) };
     if by_token.is_none() && !same_origin(&request) {
         return Err(cross_site());
@@ -167,7 +170,7 @@ pub fn token_response(
     session: Option<SessionId>,
     refresh: Option<&OpenedSession>,
 ) -> JsonResult<SessionOut<'static>> {
-    let caller = Caller { user: account.user, role: account.role };
+    let caller = Caller { user: account.user, role: account.rights() };
     let ttl = app.config.token_ttl;
     app.follow_keys();
     let token = app.tokens.grant(
@@ -204,19 +207,20 @@ pub fn set_device(app: &AppState, response: &mut HeaderMap, device: &str) {
 
 pub fn set_cookie(app: &AppState, response: &mut HeaderMap, name: &str, path: &str, value: &str, max_age_s: u64) {
     let secure = if app.config.secure_cookies { "; Secure" } else { "" };
-    let cookie = format!("{name}={value}; Path={path}; Max-Age={max_age_s}; HttpOnly; SameSite=Lax{secure}");
+    let prefix = cookie_prefix(app, name);
+    let cookie = format!("{prefix}{name}={value}; Path={path}; Max-Age={max_age_s}; HttpOnly; SameSite=Lax{secure}");
     if let Ok(value) = HeaderValue::try_from(cookie) {
         response.append(header::SET_COOKIE, value);
     }
 }
 
 /// The client's address, user agent and device. The list of sessions shows where each was opened.
-pub fn visitor(from: IpAddr, request: &HeaderMap) -> Visitor {
+pub fn visitor(app: &AppState, from: IpAddr, request: &HeaderMap) -> Visitor {
     let mut address = from.to_canonical().to_string();
     address.truncate(boxoffice_ledger::accounts::ADDRESS_BYTES_MAX);
     let user_agent = request.get(header::USER_AGENT).and_then(|value| value.to_str().ok()).unwrap_or_default();
     let user_agent = user_agent.chars().filter(|letter| (' '..='~').contains(letter)).take(AGENT_BYTES_MAX).collect();
-    Visitor { address, user_agent, device: cookie(request, DEVICE_COOKIE).map(str::to_owned) }
+    Visitor { address, user_agent, device: cookie(app, request, DEVICE_COOKIE).map(str::to_owned) }
 }
 
 /// Body of `POST /session`.
@@ -225,6 +229,8 @@ pub fn visitor(from: IpAddr, request: &HeaderMap) -> Visitor {
 struct LoginBody {
     email: String,
     password: String,
+    /// The present code of the second factor, if the account has one.
+    code: Option<String>,
     /// Whether to return the refresh token in the response instead of a cookie.
     #[serde(default)]
     refresh: bool,

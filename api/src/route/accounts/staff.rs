@@ -3,15 +3,15 @@
 use axum::extract::State;
 use boxoffice_ledger::ids::UserId;
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use serde_json::json;
 
 use super::users::{AccountOut, assignable_role, email_field};
 use crate::backend::{Caller, WriteContext};
-use crate::endpoint::extract::{Json, Linearizable, Paging};
+use crate::endpoint::extract::{Json, Linearizable, Paging, Path, Query};
 use crate::endpoint::response::{JsonResponse, JsonResult};
 use crate::endpoint::{ADMIN, NO_SCOPE, Routes};
-use crate::http::check::Check;
+use crate::http::check::{Check, email};
 use crate::http::error::Code::WrongState;
 use crate::http::json::{self, ListOut};
 use crate::state::App;
@@ -34,14 +34,49 @@ pub fn routes(routes: &mut Routes) {
         .response(200, "The account.")
         .written()
         .problems(&[WrongState]);
+    routes
+        .post("/user/{id}/suspend", ADMIN, NO_SCOPE, suspend::<true>)
+        .summary("suspendUser", "Suspend an account")
+        .description("Ends its sessions, API keys and gate links, pauses its webhooks, and refuses its log-ins. Its tickets stay valid.")
+        .response(200, "The account.")
+        .written()
+        .problems(&[WrongState]);
+    routes
+        .post("/user/{id}/unsuspend", ADMIN, NO_SCOPE, suspend::<false>)
+        .summary("unsuspendUser", "Let a suspended account log in again")
+        .response(200, "The account.")
+        .written();
 }
 
-async fn list(State(app): State<App>, Linearizable(cx): Linearizable, caller: Caller, paging: Paging) -> JsonResult<StaffOut<'static>> {
+#[derive(Deserialize, JsonSchema)]
+struct StaffQuery {
+    /// Return only the account with this address, whatever its role.
+    email: Option<String>,
+}
+
+async fn list(
+    State(app): State<App>,
+    Linearizable(cx): Linearizable,
+    caller: Caller,
+    Query(query): Query<StaffQuery>,
+    paging: Paging,
+) -> JsonResult<ListOut<AccountOut<'static>>> {
     let after = paging.position(|cursor| UserId::parse(cursor).ok())?;
-    let found = app.backend.staff(cx, caller, after, paging.limit).await?;
-    let accounts = found.value.items.iter().map(|account| AccountOut::new(account, None)).collect();
-    let page = StaffOut { list: json::list(accounts, found.value.next.clone()), single_organiser: app.backend.is_single_organiser() };
+    let found = match query.email {
+        Some(text) => app.backend.find_account(cx, &email(&text).unwrap_or_default()).await?,
+        None => app.backend.staff(cx, caller, after, paging.limit).await?,
+    };
+    let page = json::list(found.value.items.iter().map(|account| AccountOut::new(account, None)).collect(), found.value.next.clone());
     Ok(JsonResponse::read(&found, page).next_page(&paging, found.value.next.as_deref()))
+}
+
+async fn suspend<const IS_SUSPENDED: bool>(
+    State(app): State<App>,
+    write: WriteContext,
+    Path(user): Path<UserId>,
+) -> JsonResult<AccountOut<'static>> {
+    let done = app.backend.suspend(write, user, IS_SUSPENDED).await?;
+    Ok(JsonResponse::written(&done, AccountOut::new(&done.value, Some(done.revision))))
 }
 
 async fn set_role(State(app): State<App>, write: WriteContext, Json(body): Json<StaffBody>) -> JsonResult<AccountOut<'static>> {
@@ -58,15 +93,6 @@ async fn set_role(State(app): State<App>, write: WriteContext, Json(body): Json<
 struct StaffBody {
     #[schemars(email, length(max = 254))]
     email: String,
-    #[schemars(extend("enum" = ["customer", "gate", "coordinator", "operator", "admin"]))]
+    #[schemars(extend("enum" = ["customer", "gate", "seller", "coordinator", "operator", "admin"]))]
     role: String,
-}
-
-/// A page of the staff.
-#[derive(Serialize, JsonSchema)]
-struct StaffOut<'a> {
-    #[serde(flatten)]
-    list: ListOut<AccountOut<'a>>,
-    /// Whether all coordinators manage all events, venues and performers. Otherwise each manages their own.
-    single_organiser: bool,
 }

@@ -13,14 +13,14 @@ use strum::VariantNames;
 
 use super::sessions::{SessionOut, set_device, token_response};
 use crate::auth::password;
-use crate::backend::{Account, Caller, Context, NewAccount, Revision, WriteContext};
+use crate::backend::{Account, Caller, Context, NewAccount, Revision, SecondFactor, WriteContext};
 use crate::endpoint::authenticate::{DEVICE_COOKIE, cookie};
 use crate::endpoint::extract::{AnonymousWrite, ClientAddress, Json, Linearizable, Path};
-use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent, OneOf};
+use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{ADMIN, GUEST, NO_SCOPE, OPTIONAL, PUBLIC, Routes, USER};
 use crate::http::check::{Check, email};
 use crate::http::error::Code::{BadCredentials, EmailTaken, LinkExpired, NotFound, VersionMismatch, WrongState};
-use crate::http::error::{Code, HttpProblem};
+use crate::http::error::HttpProblem;
 use crate::http::headers;
 use crate::http::json::{LINE, Named, Text};
 use crate::state::App;
@@ -89,16 +89,12 @@ fn password_routes(routes: &mut Routes) {
 
 fn email_routes(routes: &mut Routes) {
     routes
-        .post("/user/email", GUEST, NO_SCOPE, request_email_change)
+        .post("/user/email", USER, NO_SCOPE, request_email_change)
         .no_idempotency_key()
         .login_limits()
         .summary("requestEmailChange", "Request a change of the e-mail address")
-        .description(
-            "Mails a confirmation link to the new address. Send the current address to confirm that one. Guests have no password: they \
-             can correct a mistyped address in the session that bought the tickets.",
-        )
+        .description("Mails a confirmation link to the new address. Send the current address to confirm that one.")
         .request(json!({"email": "ada@new.example", "password": "correct horse battery"}))
-        .response(200, "The guest's address is changed, and the tickets are mailed to it.")
         .response(202, "The confirmation link is mailed.")
         .problems(&[BadCredentials, NotFound, WrongState]);
     routes
@@ -136,7 +132,7 @@ async fn register(
     let account = new_account(body.email, body.name, body.password)?;
     let done = app.backend.register(write.cx, write.request(&account.email), account).await?;
     let mut response = JsonResponse::written(&done, AccountOut::new(&done.value, Some(done.revision))).created("/user".into());
-    set_device(&app, response.headers_mut(), &app.backend.new_device(&done.value, cookie(&request, DEVICE_COOKIE)));
+    set_device(&app, response.headers_mut(), &app.backend.new_device(&done.value, cookie(&app, &request, DEVICE_COOKIE)));
     Ok(response)
 }
 
@@ -175,7 +171,7 @@ async fn change_password(
     let done = app.backend.change_password(write, keep, body.old_password, body.password).await?;
     let mut response = token_response(&app, &done.value, keep, None)?;
     // The owner entered the password here, so the browser stays a known device.
-    set_device(&app, response.headers_mut(), &app.backend.new_device(&done.value, cookie(&request, DEVICE_COOKIE)));
+    set_device(&app, response.headers_mut(), &app.backend.new_device(&done.value, cookie(&app, &request, DEVICE_COOKIE)));
     headers::set_written(response.headers_mut(), &done);
     Ok(response)
 }
@@ -205,30 +201,22 @@ async fn reset_password(State(app): State<App>, write: AnonymousWrite, Json(body
     Ok(response)
 }
 
-/// Only the link's recipient learns whether a new address has an account. A guest has no password, so their address changes at once.
+/// Only the link's recipient learns whether a new address has an account.
 async fn request_email_change(
     State(app): State<App>,
     cx: Context,
     caller: Caller,
     ClientAddress(from): ClientAddress,
     Json(body): Json<EmailBody>,
-) -> HttpResult<OneOf<SessionOut<'static>, EmailChangeOut<'static>>> {
+) -> JsonResult<EmailChangeOut<'static>> {
     let mut check = Check::default();
     let email = email_field(&mut check, &body.email);
     check.done()?;
     app.limits.login_account(&caller.user.to_string(), None, from)?;
-    if caller.role == Role::Guest {
-        let session = cx.grant.and_then(|grant| grant.session);
-        let session = session.ok_or_else(|| HttpProblem::new(Code::WrongState, "This access token does not belong to a session."))?;
-        app.limits.mail_for("guest", &email, from)?;
-        let account = app.backend.correct_guest(cx, caller, session, &email).await?;
-        return token_response(&app, &account, Some(session), None).map(OneOf::First);
-    }
-    let Some(password) = body.password else { return Err(HttpProblem::field("/password", "missing", "missing field `password`")) };
     // Counted apart from password reset links, so that these requests cannot block those for the same address.
     app.limits.mail_for("confirm", &email, from)?;
-    app.backend.request_email_change(cx, caller, password, email.clone()).await?;
-    Ok(OneOf::Second(JsonResponse::new(EmailChangeOut::new(&email)).status(StatusCode::ACCEPTED)))
+    app.backend.request_email_change(cx, caller, body.password, email.clone()).await?;
+    Ok(JsonResponse::new(EmailChangeOut::new(&email)).status(StatusCode::ACCEPTED))
 }
 
 async fn confirm_email(
@@ -290,7 +278,7 @@ struct RegisterBody {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 struct RoleBody {
-    #[schemars(extend("enum" = ["customer", "gate", "coordinator", "operator", "admin"]))]
+    #[schemars(extend("enum" = ["customer", "gate", "seller", "coordinator", "operator", "admin"]))]
     role: String,
 }
 
@@ -326,8 +314,7 @@ struct ResetConfirmBody {
 struct EmailBody {
     #[schemars(email, length(max = 254))]
     email: String,
-    /// Required unless the caller is a guest, who has no password.
-    password: Option<String>,
+    password: String,
 }
 
 /// Body of `POST /user/email/confirm`.
@@ -346,6 +333,9 @@ pub struct AccountOut<'a> {
     email: &'a str,
     name: &'a str,
     role: Named<Role>,
+    /// While it is `required`, the account has only the rights of a customer.
+    second_factor: Named<SecondFactor>,
+    suspended: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     revision: Option<Text<Revision>>,
 }
@@ -358,6 +348,8 @@ impl<'a> AccountOut<'a> {
             email: &account.email,
             name: &account.name,
             role: Named(account.role),
+            second_factor: Named(account.second_factor),
+            suspended: account.is_suspended,
             revision: revision.map(Text),
         }
     }

@@ -99,7 +99,7 @@ async fn preview(
     let policy = body.policy.as_ref().map(|policy| policy.policy(&mut check, "/policy", None));
     let sales = sales(&mut check, &body);
     check.done()?;
-    let found = app.backend.managed_event(cx, caller, event).await?;
+    let found = app.backend.event(cx, Some(caller), event).await?;
     let (terms, layout) = (&found.value.event.terms, app.price_lists.layout(&*app.backend, cx, found.value.event.plan).await?);
     let level = level(&body.level, layout.plan().levels.iter().map(|level| &level.name))?;
     let at = usize::from(level.0);

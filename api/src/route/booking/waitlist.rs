@@ -1,7 +1,7 @@
 //! Waiting lists: join, show and leave them.
 
 use axum::extract::State;
-use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::ids::{EventId, UserId};
 use boxoffice_ledger::model::queue::Identity;
 use boxoffice_ledger::seats::WaitlistView;
 use boxoffice_ledger::time::Timestamp;
@@ -14,7 +14,7 @@ use crate::auth::pass::Subject;
 use crate::backend::{Caller, Context, Failure, WaitlistInput, WriteContext};
 use crate::endpoint::extract::{Json, Linearizable, Path};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
-use crate::endpoint::{BOOK, Routes, USER};
+use crate::endpoint::{BOOK, COORDINATOR, EVENTS, Routes, USER};
 use crate::http::check::Check;
 use crate::http::error::Code::{
     AdmissionRequired, EmailUnconfirmed, Forbidden, LimitReached, PaymentInProgress, Restoring, SaleNotOpen, WrongState,
@@ -52,6 +52,12 @@ pub fn routes(routes: &mut Routes) {
         .response(204, "The caller is not on the list any more.")
         .header("Boxoffice-Revision", true)
         .problems(&[PaymentInProgress, WrongState]);
+    routes
+        .delete("/event/{id}/waitlist/entry/{user}", COORDINATOR, EVENTS, remove)
+        .summary("removeWaitingBuyer", "Remove a buyer from the waiting list")
+        .response(204, "The entry is removed, and the seats that were held for it are released.")
+        .header("Boxoffice-Revision", true)
+        .problems(&[WrongState]);
     routes
         .get("/user/waitlist", USER, BOOK, list)
         .summary("listWaitlists", "List the caller's waiting lists")
@@ -111,7 +117,11 @@ async fn show(
 }
 
 async fn leave(State(app): State<App>, write: WriteContext, Path(event): Path<EventId>) -> HttpResult<NoContent> {
-    Ok(NoContent::written(&app.backend.leave_waitlist(write, event).await?))
+    Ok(NoContent::written(&app.backend.leave_waitlist(write, event, write.caller.user).await?))
+}
+
+async fn remove(State(app): State<App>, write: WriteContext, Path((event, user)): Path<(EventId, UserId)>) -> HttpResult<NoContent> {
+    Ok(NoContent::written(&app.backend.leave_waitlist(write, event, user).await?))
 }
 
 async fn list(State(app): State<App>, cx: Context, caller: Caller) -> JsonResult<ListOut<WaitlistEntryOut<'static>>> {

@@ -120,7 +120,7 @@ async fn change(
     Json(body): Json<EventBody>,
 ) -> JsonResult<SavedEventOut<'static>> {
     let EventFile(event, None) = file else { return Err(HttpProblem::not_found("event")) };
-    let known = app.backend.managed_event(Context { freshness: Freshness::Linearizable, ..write.cx }, write.caller, event).await?.value;
+    let known = app.backend.event(Context { freshness: Freshness::Linearizable, ..write.cx }, Some(write.caller), event).await?.value;
     // Version 0 would ask for a new event. No event has the highest version, so that is refused as outdated.
     let event = Event { version: if version == 0 { u64::MAX } else { version }, ..Event::clone(&known.event) };
     let (input, warnings) = body.apply(&app, write, event, Some(&known.venue)).await?;

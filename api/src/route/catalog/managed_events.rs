@@ -8,14 +8,14 @@ use super::events::EventOut;
 use crate::backend::{Caller, Context, ManagedEvent, When};
 use crate::endpoint::extract::{Paging, Query};
 use crate::endpoint::response::{JsonResponse, JsonResult};
-use crate::endpoint::{COORDINATOR, EVENTS, Routes};
+use crate::endpoint::{EVENTS, Routes, SELLER};
 use crate::http::error::HttpProblem;
 use crate::http::json::{Expand, ListOut, MoneyOut, money};
 use crate::state::App;
 
 pub fn routes(routes: &mut Routes) {
     routes
-        .get("/user/event", COORDINATOR, EVENTS, list)
+        .get("/user/event", SELLER, EVENTS, list)
         .summary("listManagedEvents", "List the events that the caller manages")
         .description(
             "Includes drafts and cancelled events. Upcoming events come first, the next one first. Then past ones, the last first.",

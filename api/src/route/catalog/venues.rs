@@ -13,8 +13,8 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use crate::backend::{Caller, Context, Problem, Revision, VenueInput, WriteContext, Written};
-use crate::endpoint::extract::{ClientAddress, IfMatch, Json, Paging, Path, Query, RawBody};
+use crate::backend::{Context, Problem, Revision, VenueInput, WriteContext, Written};
+use crate::endpoint::extract::{IfMatch, Json, Paging, Path, Query, RawBody};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::schemas::SchemaOf;
 use crate::endpoint::{COORDINATOR, EVENTS, NO_SCOPE, PUBLIC, Routes};
@@ -24,9 +24,6 @@ use crate::http::error::{Code, HttpProblem};
 use crate::http::json::{LINE, ListOut, Text};
 use crate::http::text;
 use crate::state::App;
-
-/// Longest correction that can be proposed to the owner of a venue, in characters.
-const CORRECTION_CHARS_MAX: usize = 2_000;
 
 pub fn routes(routes: &mut Routes) {
     let plan: SchemaOf = |_| {
@@ -59,15 +56,6 @@ pub fn routes(routes: &mut Routes) {
         .written()
         .etag()
         .problems(&[VersionMismatch, PreconditionRequired, FieldFrozen, WrongState]);
-    routes
-        .post("/venue/{id}/correction", COORDINATOR, EVENTS, propose_correction)
-        .summary("proposeCorrection", "Propose a correction to a venue")
-        .description(
-            "Every coordinator can create events at a venue, but only its owner and operators can change it. The owner gets the proposal \
-             by e-mail.",
-        )
-        .request(json!({"text": "The hall is called Gro\u{df}er Saal now."}))
-        .response(202, "The proposal is mailed to the owner.");
     routes
         .post("/venue/{id}/plan", COORDINATOR, EVENTS, put_plan)
         .body_max(boxoffice_import::UPLOAD_BYTES_MAX)
@@ -128,25 +116,6 @@ async fn change(
 
 fn written(done: &Written<Arc<Venue>>) -> JsonResponse<VenueOut<'static>> {
     JsonResponse::written(done, VenueOut::new(&done.value).at(done.revision)).etag(done.value.version)
-}
-
-async fn propose_correction(
-    State(app): State<App>,
-    cx: Context,
-    caller: Caller,
-    ClientAddress(from): ClientAddress,
-    Path(venue): Path<VenueId>,
-    Json(body): Json<CorrectionBody>,
-) -> HttpResult<StatusCode> {
-    let mut check = Check::default();
-    let text = check.lines("/text", &body.text, CORRECTION_CHARS_MAX);
-    if text.is_empty() {
-        check.add_problem("/text", "empty", "must describe the error and the correct value");
-    }
-    check.done()?;
-    app.limits.mail_for("correction", &venue.to_string(), from)?;
-    app.backend.propose_correction(cx, caller, venue, text).await?;
-    Ok(StatusCode::ACCEPTED)
 }
 
 #[derive(Deserialize, JsonSchema)]
@@ -351,15 +320,6 @@ impl WarningOut {
             .map(|one| Self { pointer: one.pointer.clone(), code: one.code.into_str(), detail: one.detail.clone() })
             .collect()
     }
-}
-
-/// Body of `POST /venue/{id}/correction`.
-#[derive(Debug, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-struct CorrectionBody {
-    /// Describes the error and the correct value.
-    #[schemars(length(max = CORRECTION_CHARS_MAX))]
-    text: String,
 }
 
 /// Body of `POST /venue` and `PATCH /venue/{id}`.

@@ -51,7 +51,7 @@ pub fn routes(routes: &mut Routes) {
         .get("/changes", COORDINATOR, EVENTS, follow)
         .summary("getChanges", "Read the change feed")
         .description(
-            "One change per line. Coordinators see the changes of their own events, operators see all changes. The changes of each group \
+            "One change per line. The changes of each group \
              are in order. To continue, set `after` to the id of the last change of each group. A change can be delivered more than once, \
              always with the same id.",
         )

@@ -218,7 +218,6 @@ struct WebhookOut<'a> {
     url: &'a str,
     types: &'a [String],
     event: Option<Text<EventId>>,
-    all_events: bool,
     active: bool,
     created_at: Rfc3339,
     /// Since when deliveries have been failing.
@@ -244,7 +243,6 @@ impl<'a> WebhookOut<'a> {
             url: &hook.url,
             types: &hook.types,
             event: hook.event.map(Text),
-            all_events: hook.all_events,
             active: hook.active,
             created_at: Rfc3339(hook.created_at),
             failing_since: view.failing_since.map(Rfc3339),

@@ -67,6 +67,7 @@ async fn metrics(State(app): State<App>, caller: Option<Caller>, ClientAddress(f
     }
     let mut node_metrics = app.backend.metrics();
     node_metrics.push(Metric::gauge("live_sockets", "Open live sockets and streams", app.limits.sockets_open() as f64));
+    node_metrics.extend(app.limits.declines.metrics());
     let text = app.metrics.text(node_metrics).map_err(|_| HttpProblem::new(Code::Internal, "The metrics could not be encoded."))?;
     Ok(with_media_type(crate::metrics::CONTENT_TYPE, text))
 }

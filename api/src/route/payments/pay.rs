@@ -1,18 +1,21 @@
 //! Paying a hold, and the payment provider: its name for checkout pages, and the webhook that it calls.
 
+use std::time::{Duration, Instant};
+
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
 use boxoffice_cluster_config::payment::ProviderKind;
 use boxoffice_ledger::ids::{EventId, HoldId};
 use boxoffice_ledger::limits::{PAYMENT_METHOD_BYTES_MAX, PERSON_NAME_CHARS_MAX};
 use boxoffice_ledger::model::orders::Tender;
+use boxoffice_ledger::states::HoldState;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::orders::OrderOut;
 use crate::backend::Failure;
-use crate::backend::{Context, InPersonSale, Payment, Person, WriteContext};
+use crate::backend::{BackendResult, Context, Freshness, InPersonSale, Payment, Person, WriteContext, Written};
 use crate::endpoint::extract::{Json, Path, RawBody};
 use crate::endpoint::response::{HttpResult, JsonResponse, NoContent, OneOf};
 use crate::endpoint::schemas::SchemaOf;
@@ -26,11 +29,14 @@ use crate::http::error::{Code, HttpProblem};
 use crate::http::json::Named;
 use crate::http::refusal::from_failure;
 use crate::layout::PriceList;
+use crate::limits::declines::PaymentResult;
 use crate::route::booking::hold::HoldOut;
 use crate::state::App;
 
 /// The header with the provider's signature over the raw body.
 const SIGNATURE: &str = "stripe-signature";
+
+const BANK_POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 pub fn routes(routes: &mut Routes) {
     let message: SchemaOf = |_| json!({"type": "object", "description": "An event object of the provider's API."});
@@ -49,6 +55,7 @@ pub fn routes(routes: &mut Routes) {
         .location()
         .problems(&[
             PaymentDeclined,
+            Code::TooManyDeclines,
             CardLimit,
             HoldExpired,
             HoldEnded,
@@ -88,7 +95,7 @@ async fn pay(
     let price_list = app.price_lists.cached(event);
     let paid = match body.in_person_sale()? {
         Some(sale) => app.backend.sell_in_person(write, event, hold, sale).await,
-        None => app.backend.pay(write, event, hold, body.payment_method.unwrap_or_default()).await,
+        None => pay_online(&app, write, event, hold, body.payment_method.unwrap_or_default()).await?,
     };
     let done = paid.map_err(|failure| not_paid(failure, price_list.as_deref()))?;
     match (&done.value, OrderOut::paid(&done.value, event, done.revision)) {
@@ -100,6 +107,51 @@ async fn pay(
         }
         (Payment::Confirmed(_), None) => Err(HttpProblem::new(Code::Internal, "A confirmed payment has no order.")),
     }
+}
+
+/// Pays within the limit of declines. The outer error is that limit's.
+async fn pay_online(
+    app: &App,
+    write: WriteContext,
+    event: EventId,
+    hold: HoldId,
+    method: String,
+) -> HttpResult<BackendResult<Written<Payment>>> {
+    let Some(from) = write.cx.from.filter(|from| !method.is_empty() && !app.limits.trusts(*from)) else {
+        return Ok(app.backend.pay(write, event, hold, method).await);
+    };
+    let mut attempt = app.limits.declines.admit(from).await?;
+    let paid = app.backend.pay(write, event, hold, method).await;
+    if matches!(paid, Ok(Written { replayed: false, .. }) | Err(Failure::Declined { .. })) {
+        // A new attempt has begun, so the one before has failed.
+        app.limits.declines.settle(hold, PaymentResult::Declined);
+    }
+    attempt.result = match &paid {
+        Err(Failure::Declined { .. }) => PaymentResult::Declined,
+        Ok(Written { value: Payment::Confirmed(order), replayed: false, .. }) if order.total > 0 => PaymentResult::Paid,
+        Ok(Written { value: Payment::Pending(_), replayed: false, .. }) => {
+            app.limits.declines.add_pending(hold, from);
+            tokio::spawn(count_when_decided(app.clone(), write, event, hold));
+            PaymentResult::Neither
+        }
+        _ => PaymentResult::Neither,
+    };
+    Ok(paid)
+}
+
+/// Watches this node's replica while the buyer is at the bank. Where most cards need that, most orders are paid after their request.
+async fn count_when_decided(app: App, write: WriteContext, event: EventId, hold: HoldId) {
+    let result = loop {
+        tokio::time::sleep(BANK_POLL_INTERVAL).await;
+        let cx = Context { deadline: Instant::now() + BANK_POLL_INTERVAL, freshness: Freshness::Local, ..write.cx };
+        match app.backend.get_hold(cx, write.caller, event, hold).await.map(|found| found.value.hold.state) {
+            Ok(HoldState::Paying) => {}
+            Ok(HoldState::Converted) => break PaymentResult::Paid,
+            Ok(_) => break PaymentResult::Declined,
+            Err(_) => break PaymentResult::Neither,
+        }
+    };
+    app.limits.declines.settle(hold, result);
 }
 
 /// The problem for a failed payment. A declined one shows the hold, which can be paid in another way.

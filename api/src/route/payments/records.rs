@@ -16,7 +16,7 @@ use crate::backend::{Caller, Found, People, RecordQuery, WriteContext};
 use crate::endpoint::export::{self, Cells, Row, Table};
 use crate::endpoint::extract::{ClientAddress, Linearizable, Paging, Path, Query};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
-use crate::endpoint::{COORDINATOR, EVENTS, Routes};
+use crate::endpoint::{EVENTS, Routes, SELLER};
 use crate::http::error::Code::WrongState;
 use crate::http::error::HttpProblem;
 use crate::http::json::{self, ListOut, MoneyOut, Named, Rfc3339, Text, money};
@@ -25,7 +25,7 @@ use crate::state::App;
 
 pub fn routes(routes: &mut Routes) {
     routes
-        .get("/event/{id}/order", COORDINATOR, EVENTS, list)
+        .get("/event/{id}/order", SELLER, EVENTS, list)
         .summary("listEventOrders", "Find or export the orders of an event")
         .description("With `Accept: text/csv`, the response is a file of all matching orders, and the export is in the audit trail.")
         .response(200, "A page of orders, newest first.")
@@ -34,12 +34,12 @@ pub fn routes(routes: &mut Routes) {
         .read()
         .paged();
     routes
-        .post("/order/{id}/print", COORDINATOR, EVENTS, print)
+        .post("/order/{id}/print", SELLER, EVENTS, print)
         .summary("printOrder", "Retrieve the codes of an order's tickets")
         .description("For printing them at the box office. It is recorded in the audit trail.")
         .response(200, "The valid tickets that the buyer has not transferred.");
     routes
-        .post("/order/{id}/resend", COORDINATOR, EVENTS, resend)
+        .post("/order/{id}/resend", SELLER, EVENTS, resend)
         .summary("resendOrder", "Mail an order to its buyer again")
         .description("It goes to the buyer's address, which staff cannot change. It is recorded in the audit trail.")
         .response(202, "The mail server accepted the e-mail.")

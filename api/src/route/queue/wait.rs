@@ -184,7 +184,7 @@ struct CookiePlace {
 type PlainPage = (String, Option<u64>);
 
 async fn show_plain(State(app): State<App>, cx: Context, Path(event): Path<EventId>, uri: Uri, request: HeaderMap) -> HttpResult {
-    let known = cookie(&request, COOKIE).and_then(|text| place_in(&app, event, text));
+    let known = cookie(&app, &request, COOKIE).and_then(|text| place_in(&app, event, text));
     let mut place = known.filter(|_| uri.query() != Some("join"));
     let shown = plain_view(&app, cx, event, place.as_mut()).await;
     let mut response = page_response(&app, cx, event, shown).await?;

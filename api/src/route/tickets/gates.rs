@@ -40,7 +40,7 @@ pub fn routes(routes: &mut Routes) {
         .post("/event/{id}/gate", COORDINATOR, EVENTS, set)
         .summary("setGate", "Create or update a gate")
         .description(
-            "Accounts with the role `gate` can scan only at the gates that list them. The event's coordinator can scan at any gate, also \
+            "Accounts with the role `gate` can scan only at the gates that list them. Sellers and higher roles can scan at any gate, also \
              without creating it.",
         )
         .request(json!({"name": "North 2", "users": ["usr_01jz3p7kq8v2c4m6n8r0t2w4y6"]}))
@@ -146,7 +146,7 @@ struct GateBody {
     /// The gate's name. If the gate exists, its accounts are replaced.
     #[schemars(length(max = GATE_CHARS_MAX))]
     name: String,
-    /// Accounts that may scan there, besides the event's coordinator.
+    /// Accounts that may scan there, besides sellers and higher roles.
     #[schemars(with = "Option<Vec<Text<UserId>>>", length(max = GATE_USERS_MAX))]
     users: Option<Vec<String>>,
 }

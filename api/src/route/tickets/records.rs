@@ -16,7 +16,7 @@ use crate::backend::{Caller, Found, People, RecordQuery};
 use crate::endpoint::export::{self, Cells, Row, Table};
 use crate::endpoint::extract::{Linearizable, Paging, Path, Query, number};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
-use crate::endpoint::{COORDINATOR, EVENTS, Routes};
+use crate::endpoint::{COORDINATOR, EVENTS, Routes, SELLER};
 use crate::http::error::HttpProblem;
 use crate::http::json::{self, ListOut, MoneyOut, Named, Rfc3339, Text, money};
 use crate::route::booking::seat_map::{AreaOut, SeatOut};
@@ -26,7 +26,7 @@ use crate::state::App;
 
 pub fn routes(routes: &mut Routes) {
     routes
-        .get("/event/{id}/ticket", COORDINATOR, EVENTS, list)
+        .get("/event/{id}/ticket", SELLER, EVENTS, list)
         .summary("listEventTickets", "Find or export the tickets of an event")
         .description("With `Accept: text/csv`, the response is a file of all matching tickets, and the export is in the audit trail.")
         .response(200, "A page of tickets with their last scan, oldest first.")

@@ -19,7 +19,7 @@ impl Backend for Fake {}
 
 #[async_trait]
 impl Catalog for Fake {
-    async fn find_venue(&self, _: Context, _: Caller, name: &str, _: &str) -> BackendResult<Option<Arc<Venue>>> {
+    async fn find_venue(&self, _: Context, name: &str, _: &str) -> BackendResult<Option<Arc<Venue>>> {
         Ok(Some(self.the_venue()).filter(|venue| venue.name == name))
     }
 
@@ -54,10 +54,6 @@ impl Catalog for Fake {
         let mut venue = (*self.the_venue()).clone();
         venue.name = input.name.unwrap_or(venue.name);
         self.written(Arc::new(venue))
-    }
-
-    async fn propose_correction(&self, _: Context, _: Caller, _: VenueId, text: String) -> BackendResult<()> {
-        self.enter(&format!("propose_correction {text}"))
     }
 
     async fn put_plan(&self, _: WriteContext, _: VenueId, plan: Plan) -> BackendResult<Written<Arc<Venue>>> {

@@ -25,7 +25,7 @@ fn all() -> Vec<ChangeView> {
     ];
     let view = |(group, index, number, change)| {
         let id = ChangeId { group, index, number };
-        ChangeView { id, at: EXPIRES, change, with_user: false, currency: Some(euro()) }
+        ChangeView { id, at: EXPIRES, change, currency: Some(euro()) }
     };
     changes.into_iter().map(view).collect()
 }
@@ -35,7 +35,6 @@ impl Fake {
         let webhook = Webhook {
             id: webhook_id(),
             owner: caller.user,
-            all_events: caller.role >= Role::Operator,
             url: url.into(),
             types,
             event: None,
@@ -58,7 +57,7 @@ impl Fake {
 
 #[async_trait]
 impl ChangeFeed for Fake {
-    async fn changes(&self, _: Context, caller: Caller, filter: &ChangeFilter, after: &After, limit: usize) -> BackendResult<ChangePage> {
+    async fn changes(&self, _: Context, _: Caller, filter: &ChangeFilter, after: &After, limit: usize) -> BackendResult<ChangePage> {
         self.enter(&format!("changes {filter:?} {after:?} {limit}"))?;
         let start: Vec<ChangeId> = [0, GROUP].map(|group| ChangeId { group, index: 0, number: 0 }).to_vec();
         let seen = |id: ChangeId| match after {
@@ -67,7 +66,6 @@ impl ChangeFeed for Fake {
             After::Places(places) => places.iter().any(|place| place.group == id.group && *place >= id),
         };
         let mut items: Vec<ChangeView> = all().into_iter().filter(|item| !seen(item.id)).collect();
-        items.iter_mut().for_each(|item| item.with_user = caller.role >= Role::Operator);
         let is_end = items.len() <= limit;
         items.truncate(limit);
         let last = |group: u32| items.iter().rev().map(|item| item.id).find(|id| id.group == group);

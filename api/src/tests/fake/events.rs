@@ -27,10 +27,6 @@ impl Events for Fake {
         if hidden { Err(Failure::NotFound("event")) } else { self.read(cx, self.view(None)) }
     }
 
-    async fn managed_event(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<EventView>> {
-        self.event(cx, Some(caller), event).await
-    }
-
     async fn managed_events(
         &self,
         cx: Context,

@@ -20,12 +20,7 @@ impl Guests for Fake {
         Ok(self.guest(email))
     }
 
-    async fn correct_guest(&self, _: Context, caller: Caller, _: SessionId, email: &str) -> BackendResult<Account> {
-        self.enter(&format!("correct_guest {email}"))?;
-        Ok(Account { role: Role::Guest, ..self.account_of(caller.user, email) })
-    }
-
-    async fn open_guest_link(&self, _: Context, token: &str, _: Visitor) -> BackendResult<OpenedSession> {
+    async fn open_guest_link(&self, _: Context, token: &str) -> BackendResult<OpenedSession> {
         self.enter("open_guest_link")?;
         if token == "link" { Ok(self.guest("gus@example.org")) } else { Err(Failure::LinkExpired) }
     }

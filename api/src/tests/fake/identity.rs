@@ -1,6 +1,7 @@
 //! The fake's accounts, sessions and API keys. Their text decides whether passwords, tokens and keys are valid.
 
 use async_trait::async_trait;
+use boxoffice_ledger::audit::Trail;
 use boxoffice_ledger::audit::{AuditAction, AuditEntry};
 use boxoffice_ledger::catalog::KeyEpoch;
 use boxoffice_ledger::command::{Role, Scope, Scopes};
@@ -43,7 +44,7 @@ impl Identity for Fake {
         self.written(Account { role, ..self.account_of(user, "ada@example.org") })
     }
 
-    async fn log_in(&self, _: Context, email: &str, password: String, visitor: Visitor) -> BackendResult<OpenedSession> {
+    async fn log_in(&self, _: Context, email: &str, password: String, _: Option<String>, visitor: Visitor) -> BackendResult<OpenedSession> {
         let _turn = self.log_ins.read().await;
         self.enter(&format!("log_in {} {}", visitor.address, visitor.user_agent))?;
         if password == "correct horse" { Ok(self.opened(email, "refresh-1")) } else { Err(Failure::BadCredentials) }
@@ -54,8 +55,8 @@ impl Identity for Fake {
         if token == "refresh-1" { Ok(self.opened("ada@example.org", "refresh-2")) } else { Err(Failure::LoggedOut) }
     }
 
-    fn owner_of_device(&self, text: &str) -> Option<UserId> {
-        text.starts_with("device-").then_some(UserId(1))
+    async fn known_device(&self, _: Context, email: &str, device: Option<&str>) -> BackendResult<Option<UserId>> {
+        Ok(device.filter(|text| text.starts_with("device-") && email == "ada@example.org").map(|_| UserId(1)))
     }
 
     fn new_device(&self, account: &Account, _known: Option<&str>) -> String {

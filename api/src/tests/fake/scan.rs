@@ -86,6 +86,7 @@ impl Gates for Fake {
             refused: 2,
             users: vec![UserId(8)],
             is_closed: false,
+            links: Vec::new(),
             former: vec![],
             undone: 0,
         }];

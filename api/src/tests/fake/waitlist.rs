@@ -22,7 +22,7 @@ impl Waitlists for Fake {
         self.written(WaitlistView { quantity, max_price, ..self.waiting(caller) })
     }
 
-    async fn leave_waitlist(&self, _: WriteContext, event: EventId) -> BackendResult<Written<()>> {
+    async fn leave_waitlist(&self, _: WriteContext, event: EventId, _: UserId) -> BackendResult<Written<()>> {
         self.enter("leave_waitlist")?;
         self.known(event)?;
         self.written(())

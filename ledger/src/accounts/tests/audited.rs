@@ -34,14 +34,14 @@ pub(super) fn wrapped(command: AccountCommand, key: u64) -> AccountCommand {
 
 fn promoted() -> AccountCommand {
     let request = Request { id: RequestId(7000), fingerprint: 1 };
-    AccountCommand::SetRole { request, user: UserId(1), role: Role::Gate, actor: UserId(9) }
+    AccountCommand::SetRole { request, user: UserId(1), role: Role::Gate, actor: UserId(9), email: None }
 }
 
 #[test]
 fn the_audit_trail_has_the_network_address() {
     let mut ledger = full();
     assert_eq!(ledger.apply(Timestamp(500), &asked(promoted()), &mut vec![]).outcome, AccountOutcome::Done);
-    let noted = audit::page(ledger.audit(), None, 100).into_iter().last().unwrap();
+    let noted = ledger.audit().entries().into_iter().last().unwrap();
     assert_eq!((noted.action, noted.actor, &*noted.address), (AuditAction::RoleChanged, Some(UserId(9)), "2001:db8::7"));
     restore(&ledger);
 }
@@ -50,13 +50,13 @@ fn the_audit_trail_has_the_network_address() {
 fn denied_requests_do_not_displace_other_entries() {
     let mut ledger = full();
     ledger.apply(Timestamp(500), &asked(promoted()), &mut vec![]);
-    let before = ledger.audit().range();
+    let before = ledger.audit().get(crate::audit::Trail::Done).range();
     for number in 0..audit::ENTRIES_MAX as u64 + 2 {
         ledger.apply(Timestamp(501 + number), &denied(2), &mut vec![]);
     }
-    assert_eq!(ledger.audit().range(), before);
-    assert_eq!(ledger.denied().range(), (2, audit::ENTRIES_MAX as u64 + 2));
-    let last = ledger.denied().entry(100).unwrap();
+    assert_eq!(ledger.audit().get(crate::audit::Trail::Done).range(), before);
+    assert_eq!(ledger.audit().get(audit::Trail::Denied).range(), (2, audit::ENTRIES_MAX as u64 + 2));
+    let last = ledger.audit().get(audit::Trail::Denied).entry(100).unwrap();
     assert_eq!((last.action, &*last.object, &*last.detail), (AuditAction::RequestDenied, "POST /event", "2 times"));
     assert_eq!(ledger.check_invariants(), Ok(()));
     restore(&ledger);

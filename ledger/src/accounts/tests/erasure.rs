@@ -15,7 +15,7 @@ pub fn parse(line: &Line<'_>, step: u64) -> Option<AccountCommand> {
         "reopen" => ErasureCommand::Reopen { attempt },
         "decide" => ErasureCommand::Decide { attempt },
         "finish" => ErasureCommand::Finish,
-        "wrong-password" => return Some(AccountCommand::WrongPassword { email }),
+        "wrong-password" => return Some(AccountCommand::WrongPassword { name: email, account: None, address: String::new() }),
         "rename" => {
             let request = Request { id: RequestId(line.number("r", 1000 + step).into()), fingerprint: 1 };
             return Some(AccountCommand::Rename { request, user, name: line.repeated("name", "Name") });

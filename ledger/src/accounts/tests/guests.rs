@@ -8,7 +8,7 @@ use super::super::guests::{CROWDED_GUEST_TTL, IDLE_GUESTS_MAX};
 use super::identity::{Bench, hash};
 use super::*;
 use crate::command::GuestCommand;
-use crate::ids::{RequestId, SessionId};
+use crate::ids::RequestId;
 
 /// Parses the commands of guests; `None` for others.
 pub fn parse(line: &Line<'_>, step: u64) -> Option<AccountCommand> {
@@ -18,9 +18,8 @@ pub fn parse(line: &Line<'_>, step: u64) -> Option<AccountCommand> {
     let command = match line.verb {
         "guest" => GuestCommand::Open { email: line.repeated("email", "g@b"), name: line.repeated("name", "Gus") },
         "guest-ask" => GuestCommand::Ask { token },
-        "invited" => GuestCommand::Invited { orders: line.number("orders", 0) as u32, change: line.number("change", 0) as u32 },
+        "invited" => GuestCommand::Invited { orders: line.number("orders", 0) as u32 },
         "guest-claim" => GuestCommand::Claim { request, token, hash: line.repeated("hash", "$new") },
-        "correct" => GuestCommand::Correct { email: line.repeated("email", "g@b"), session: SessionId(line.number("session", 0).into()) },
         "hand-over" => GuestCommand::HandOver { token, heir: UserId(line.number("heir", 0).into()) },
         _ => return None,
     };

@@ -6,8 +6,9 @@ use alloc::vec;
 use proptest::prelude::*;
 
 use super::*;
-use crate::audit;
-use crate::command::{ClusterCommand, Delivery, EmailCommand, GuestCommand, KeyCommand, PasswordCommand, Scope, Scopes, SessionCommand};
+use crate::command::{
+    AccessCommand, ClusterCommand, Delivery, EmailCommand, GuestCommand, KeyCommand, PasswordCommand, Scope, Scopes, SessionCommand, Totp,
+};
 use crate::ids::SecretHash;
 use crate::ids::{KeyId, RequestId, SessionId};
 
@@ -30,6 +31,7 @@ pub(super) fn parse(line: &Line<'_>, step: u64) -> AccountCommand {
     let of_email = |command| AccountCommand::Email { user, command };
     match line.verb {
         "open" => of_session(SessionCommand::Open {
+            totp_step: line.text("step").map(|_| line.number("step", 0)),
             session,
             version,
             token: secret("token"),
@@ -64,9 +66,18 @@ pub(super) fn parse(line: &Line<'_>, step: u64) -> AccountCommand {
         }
         "revoke" => AccountCommand::Key { user, command: KeyCommand::Revoke { key: KeyId(id("key")), actor: UserId(id("actor")) } },
         "claim" => AccountCommand::Cluster(ClusterCommand::Claim { user }),
+        "enrol" => {
+            let totp = Totp { seed: 1, used_step: line.number("step", 0) };
+            AccountCommand::Access { user, command: AccessCommand::EnrolTotp { totp, session: SessionId(id("session")) } }
+        }
+        "remove-totp" => AccountCommand::Access { user, command: AccessCommand::RemoveTotp { request, actor: UserId(9) } },
+        "suspend" | "unsuspend" => {
+            let command = AccessCommand::Suspend { request, actor: UserId(id("actor")), is_suspended: line.verb == "suspend" };
+            AccountCommand::Access { user, command }
+        }
         "set-role" => {
             let role = if line.text("role") == Some("admin") { Role::Admin } else { Role::Gate };
-            AccountCommand::SetRole { request, user, role, actor: UserId(id("actor")) }
+            AccountCommand::SetRole { request, user, role, actor: UserId(id("actor")), email: line.text("email").map(Into::into) }
         }
         _ => super::guests::parse(line, step).or_else(|| super::erasure::parse(line, step)).unwrap_or_else(|| command(line, step)),
     }
@@ -89,8 +100,8 @@ fn show(ledger: &AccountLedger, line: &Line<'_>, at: Timestamp) -> Option<String
         "pointer" => ledger.pointer(line.text("email")?).map_or("none".into(), |pointer| format!("{} {}", pointer.user.0, pointer.change)),
         "moving" => ledger.pending_email_changes().map(|user| user.0.to_string()).collect::<Vec<_>>().join(" "),
         "has-key" => ledger.user(user)?.key(hash(line.text("token")?), at).map_or("none".into(), |key| format!("{:?}", key.scopes)),
-        "audit" => audit::page(ledger.audit(), None, 100).iter().map(|entry| format!("{:?}", entry.action)).collect::<Vec<_>>().join(" "),
-        "uninvited" => ledger.unmailed_guests().map(|(user, orders, _)| format!("{}:{orders}", user.0)).collect::<Vec<_>>().join(" "),
+        "audit" => ledger.audit().entries().iter().map(|entry| format!("{:?}", entry.action)).collect::<Vec<_>>().join(" "),
+        "uninvited" => ledger.unmailed_guests().map(|(user, orders)| format!("{}:{orders}", user.0)).collect::<Vec<_>>().join(" "),
         "heir" => ledger.user(user)?.heir.map_or("none".into(), |heir| heir.0.to_string()),
         "known" => {
             if ledger.user(user).is_some() {
@@ -261,7 +272,7 @@ fn a_new_session_replaces_the_one_unused_the_longest() {
     ledger.apply(Timestamp(0), &commands_of_identity()[0], &mut vec![]);
     for number in 0..SESSIONS_MAX as u64 + 3 {
         let (session, token) = (SessionId(number.into()), hash(&number.to_string()));
-        let command = SessionCommand::Open { session, version: 0, token, address: String::new(), agent: String::new() };
+        let command = SessionCommand::Open { session, version: 0, token, address: String::new(), agent: String::new(), totp_step: None };
         ledger.apply(Timestamp(1 + number), &AccountCommand::Session { user: UserId(1), command }, &mut vec![]);
     }
     let account = ledger.user(UserId(1)).unwrap();

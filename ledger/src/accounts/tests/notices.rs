@@ -209,7 +209,7 @@ fn takeover() -> Vec<AccountCommand> {
     let hash = super::identity::hash;
     let open = |session, version| {
         let (address, agent) = (String::new(), String::new());
-        let command = SessionCommand::Open { session: SessionId(session), version, token: hash("s"), address, agent };
+        let command = SessionCommand::Open { session: SessionId(session), version, token: hash("s"), address, agent, totp_step: None };
         AccountCommand::Session { user, command }
     };
     let (name, scopes) = ("Backdoor".to_string(), Scopes::from_iter([Scope::Book]));

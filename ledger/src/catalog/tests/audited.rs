@@ -6,7 +6,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::{commands, full};
-use crate::audit::{self, AuditAction};
+use crate::audit::AuditAction;
 use crate::catalog::CatalogLedger;
 use crate::codec::CodecError;
 use crate::command::{Audited, CatalogCommand};
@@ -36,14 +36,14 @@ fn populated() -> (CatalogLedger, usize) {
 #[test]
 fn changes_by_staff_are_in_the_audit_trail_once() {
     let (ledger, stored) = populated();
-    let noted = audit::page(ledger.audit(), None, 100);
+    let noted = ledger.audit().entries();
     assert!(stored > 3 && noted.len() == stored, "{stored} {noted:?}");
     assert!(noted.iter().all(|entry| entry.actor == Some(UserId(9)) && entry.address == "192.0.2.7"));
     let words: Vec<String> = noted.iter().filter_map(|entry| entry.detail.split(':').next().map(ToString::to_string)).collect();
     assert!(words.contains(&"created".to_string()) && words.contains(&"changed".to_string()), "{words:?}");
     assert_eq!(ledger.check_invariants(), Ok(()));
     check_round_trips("audited", &[asked(commands()[4].clone())], &[], &ledger);
-    assert_eq!(full().audit().range(), (0, 0), "the system's own steps are not noted");
+    assert_eq!(full().audit().get(crate::audit::Trail::Done).range(), (0, 0), "the system's own steps are not noted");
 }
 
 #[test]
@@ -54,9 +54,9 @@ fn exports_and_deletions_are_in_the_audit_trail_once() {
     {
         ledger.apply(Timestamp(99), &asked(command), &mut vec![]);
     }
-    let noted = audit::page(ledger.audit(), None, 10);
+    let noted = ledger.audit().entries();
     let seen: Vec<_> = noted.iter().skip(1).map(|entry| (entry.action, &*entry.detail)).collect();
-    assert_eq!(seen, [(AuditAction::DataExported, "door list"), (AuditAction::EventChanged, "deleted: draft")]);
+    assert_eq!(seen, [(AuditAction::EventChanged, "deleted: draft"), (AuditAction::DataExported, "door list")]);
 }
 
 #[test]

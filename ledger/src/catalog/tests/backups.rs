@@ -100,8 +100,11 @@ fn a_backup_request_is_in_the_audit_trail_once() {
     let mut ledger = CatalogLedger::default();
     apply(&mut ledger, &audited::asked(ask(1, 10)));
     apply(&mut ledger, &audited::asked(ask(1, 10)));
-    let (first, end) = ledger.audit().range();
-    let noted: Vec<String> = (first..end).filter_map(|number| ledger.audit().entry(number)).map(|entry| entry.object.clone()).collect();
+    let (first, end) = ledger.audit().get(crate::audit::Trail::Done).range();
+    let noted: Vec<String> = (first..end)
+        .filter_map(|number| ledger.audit().get(crate::audit::Trail::Done).entry(number))
+        .map(|entry| entry.object.clone())
+        .collect();
     assert_eq!(noted, [BackupId(10).to_string()]);
 }
 

@@ -6,7 +6,6 @@ use alloc::vec::Vec;
 use proptest::prelude::*;
 
 use super::{apply, audited};
-use crate::audit;
 use crate::catalog::CatalogLedger;
 use crate::command::CatalogCommand;
 use crate::ids::SecretHash;
@@ -187,7 +186,7 @@ fn membership_changes_by_staff_are_in_the_audit_trail() {
         apply(&mut ledger, 2, &audited::asked(command));
     }
     let noted: Vec<(String, String)> =
-        audit::page(ledger.audit(), None, 10).into_iter().map(|entry| (entry.object.clone(), entry.detail.clone())).collect();
+        ledger.audit().entries().into_iter().map(|entry| (entry.object.clone(), entry.detail.clone())).collect();
     let expected =
         [("n4", "created: invited, box4:7580"), ("n1", "changed: draining"), ("n1", "changed: active"), ("n1", "changed: removed")];
     assert_eq!(noted, expected.map(|(node, what)| (node.to_string(), what.to_string())));

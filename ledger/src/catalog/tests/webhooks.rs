@@ -24,7 +24,6 @@ fn hook(id: u128, version: u64) -> Webhook {
     Webhook {
         id: WebhookId(id),
         owner: UserId(7),
-        all_events: id == 2,
         url: "https://a.example/in".to_string(),
         types: vec!["order.confirmed".to_string()],
         event: Some(EventId(5)),
@@ -109,10 +108,10 @@ fn fields_set_by_the_ledger_cannot_be_written() {
     let rotated = ledger.webhooks().get(WebhookId(1)).unwrap();
     assert_eq!((rotated.secret_epoch, rotated.old_secret_until), (2, Timestamp(12).plus(OLD_SECRET_FOR)));
     assert_eq!(apply(&mut ledger, 13, &put(3, hook(1, 1))), "version is 2");
-    let other = Webhook { owner: UserId(8), all_events: true, url: "https://b.example".to_string(), types: vec![], ..hook(1, 2) };
+    let other = Webhook { owner: UserId(8), url: "https://b.example".to_string(), types: vec![], ..hook(1, 2) };
     assert_eq!(apply(&mut ledger, 14, &put(4, other)), "stored 1 v3");
     let changed = ledger.webhooks().get(WebhookId(1)).unwrap();
-    assert_eq!((changed.owner, changed.all_events, changed.url.as_str(), changed.secret_epoch), (UserId(7), false, "https://b.example", 2));
+    assert_eq!((changed.owner, changed.url.as_str(), changed.secret_epoch), (UserId(7), "https://b.example", 2));
     assert_eq!(apply(&mut ledger, 15, &asked(5, 1, 1)), "stored 1 v4");
     assert_eq!((ledger.webhooks().all().count(), ledger.webhooks().cursors(WebhookId(1)).count()), (0, 0));
     for what in 0..3 {

@@ -13,6 +13,10 @@ const STEP: Millis = Millis::from_secs(1);
 /// Pages ask at least this often, in seconds, when their turn is near. People whose turn came within this time may still be on their way.
 const ARRIVAL_WINDOW_S: usize = 15;
 
+/// If nobody's turn has come for this many seconds, those who were inside all that time no longer count for `active_max`. They may be bots
+/// that never leave. In a real crowd, somebody finishes sooner.
+const STALL_S: u32 = 30;
+
 /// The share of people who enter is measured over this many seconds.
 const MEASURED: usize = 120;
 
@@ -34,7 +38,7 @@ pub(crate) struct AdmissionInputs {
     pub(crate) free: u32,
     /// People who hold seats.
     pub(crate) holding: u32,
-    /// People who do not count, because their network has filled its part: of `active_max`, and of those who choose among the free seats.
+    /// People who do not count, because they are idle or their network has filled its part: for `active_max`, and for the free seats.
     pub(crate) uncounted: (u32, u32),
     /// People in the draw.
     pub(crate) drawn: u64,
@@ -83,11 +87,21 @@ pub(crate) struct Admission {
     /// The last one is the current second.
     #[n(4)]
     past: [Second; REMEMBERED],
+    /// People who entered before this second do not count for `active_max`.
+    #[n(5)]
+    pub(crate) idle_before: u32,
 }
 
 impl Admission {
     pub(crate) fn new(rate_max: u32) -> Self {
-        Self { threshold: 0, rate: rate_max.div_ceil(10), second: 0, next_at: Steady(0), past: [Second::default(); REMEMBERED] }
+        Self {
+            threshold: 0,
+            rate: rate_max.div_ceil(10),
+            second: 0,
+            next_at: Steady(0),
+            past: [Second::default(); REMEMBERED],
+            idle_before: 0,
+        }
     }
 
     /// Lowers the current rate to a new maximum.
@@ -101,6 +115,9 @@ impl Admission {
         let due = if now.since(self.next_at) < STEP { self.next_at } else { now };
         self.next_at = due.plus(STEP);
         self.current().below = crowd.below(self.threshold);
+        if self.past[REMEMBERED - 1 - STALL_S as usize].below == crowd.below(self.threshold) {
+            self.idle_before = self.second.saturating_sub(STALL_S);
+        }
         self.rate = if crowd.is_slow {
             // A disk that is always slow must not stop the sale.
             (u64::from(self.rate) * 7 / 10).max(terms.rate_max.div_ceil(100).into()) as u32

@@ -72,21 +72,21 @@ fn check_conditions(terms: &SaleTerms, quotes: &[TicketQuote]) -> Result<(), Rej
             return Err(wrong(&format!("an order can have at most {most} of the type \"{}\"", chosen.name)));
         }
     }
-    let tickets = quotes.iter().map(|quote| (quote.ticket_type, quote.price > 0 || quote.full_price == 0));
+    let tickets = quotes.iter().map(|quote| (quote.ticket_type, quote.price, quote.full_price));
     let Some(alone) = unaccompanied(terms, tickets) else { return Ok(()) };
-    Err(wrong(&format!("the type \"{}\" is only sold together with a regular ticket", alone.name)))
+    Err(wrong(&format!("the type \"{}\" is only sold together with a regular ticket that is worth its reduction", alone.name)))
 }
 
-/// A type that needs company, if these tickets have none for it. A ticket is its type and whether it is paid for. One that is free by its
-/// type is no company.
-pub(crate) fn unaccompanied(terms: &SaleTerms, tickets: impl Iterator<Item = (Option<TypeNumber>, bool)>) -> Option<&TicketType> {
-    let mut alone = None;
-    for (number, is_paid) in tickets {
+/// A type that needs company, if these tickets have none for it. A ticket is its type, its price and its full price. One that is free by
+/// its type is no company, and a cheap place is none for an expensive seat: the reduction is at most the company's full price.
+pub(crate) fn unaccompanied(terms: &SaleTerms, tickets: impl Iterator<Item = (Option<TypeNumber>, u64, u64)>) -> Option<&TicketType> {
+    let (mut company, mut accompanied) = (None, Vec::new());
+    for (number, price, full_price) in tickets {
         match number.and_then(|number| terms.ticket_type(number)) {
-            Some(chosen) if chosen.is_accompanied => alone = alone.or(Some(chosen)),
-            Some(_) if !is_paid => (),
-            _ => return None,
+            Some(chosen) if chosen.is_accompanied => accompanied.push((chosen, full_price.saturating_sub(price))),
+            Some(_) if price == 0 && full_price > 0 => (),
+            _ => company = company.max(Some(full_price)),
         }
     }
-    alone
+    accompanied.into_iter().find(|(_, reduction)| Some(*reduction) > company).map(|(chosen, _)| chosen)
 }

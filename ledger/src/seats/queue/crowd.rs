@@ -75,11 +75,13 @@ impl EventSale {
         let beyond_part = |networks: BTreeMap<u32, u32>, room: u32| {
             networks.values().map(|people| people.saturating_sub((room / NETWORK_PARTS).max(1))).sum()
         };
-        let inside = by_network(choosing.clone().chain(holding));
+        let (idle, active): (Vec<_>, Vec<_>) =
+            choosing.clone().chain(holding).partition(|entry| entry.second < queue.admission.idle_before);
+        let beyond_active: u32 = beyond_part(by_network(active.into_iter()), queue.terms.active_max);
         AdmissionInputs {
             free,
             holding: self.holders,
-            uncounted: (beyond_part(inside, queue.terms.active_max), beyond_part(by_network(choosing), buyers_for(free))),
+            uncounted: (beyond_active.saturating_add(idle.len() as u32), beyond_part(by_network(choosing), buyers_for(free))),
             drawn: queue.distinct(),
             late: queue.list.count().saturating_sub(queue.early()),
             is_slow,

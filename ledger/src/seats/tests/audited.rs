@@ -6,7 +6,7 @@ use alloc::vec;
 use alloc::vec::Vec;
 
 use super::{BEFORE_MONEY, EVENT, ledger_after_steps, order_id, request, scenario};
-use crate::audit::{self, AuditAction};
+use crate::audit::AuditAction;
 use crate::codec::CodecError;
 use crate::command::{Audited, BlockAction, PaymentCommand, SaleAction, SeatCommand};
 use crate::ids::{RefundId, Slot, UserId};
@@ -59,7 +59,7 @@ fn actions_of_staff_are_recorded_once() {
     let refused = ledger.apply(Timestamp(50_000_000), &asked(moved(304, SaleAction::Pause)), &mut Vec::new());
     assert!(matches!(refused.outcome, SeatOutcome::Rejected(_)), "{refused:?}");
     ledger.apply(Timestamp(51_000_000), &moved(305, SaleAction::Resume), &mut Vec::new());
-    let noted = audit::page(ledger.audit(), None, 10);
+    let noted = ledger.audit().entries();
     let seen: Vec<_> = noted.iter().map(|entry| (entry.action, &*entry.detail)).collect();
     let expected = [
         (AuditAction::SaleStateChanged, "pause"),
@@ -70,7 +70,7 @@ fn actions_of_staff_are_recorded_once() {
     assert!(noted.iter().all(|entry| entry.actor == Some(STAFF) && entry.address == "192.0.2.7"));
     assert_eq!(noted[2].object, order_id(1).to_string());
     assert_eq!(ledger.check_invariants(), Ok(()));
-    assert_eq!(check_round_trips("audited", &audited_commands(), &[], &ledger).audit().range(), (0, 3));
+    assert_eq!(check_round_trips("audited", &audited_commands(), &[], &ledger).audit().get(crate::audit::Trail::Done).range(), (0, 3));
 }
 
 #[test]

@@ -50,7 +50,7 @@ fn corrections() -> Vec<SeatCommand> {
         SeatCommand::Payment(PaymentCommand::SellInPerson { request: request(403), event, hold: hold_id(1), order, buyer: BUYER, sale }),
         in_person(hold(2, &[2], &[])),
         types(2, vec![TypeNumber::at(1)]),
-        at_gate(404, TicketAction::AddScanner { gate: "North".into(), user: BUYER }),
+        at_gate(404, TicketAction::AddScanner { gate: "North".into(), user: BUYER, creator: BUYER }),
         at_gate(405, scan(1)),
         at_gate(406, TicketAction::UndoScan { ticket, gate: Some("North".into()), by: Some(BUYER) }),
         at_gate(407, scan(2)),

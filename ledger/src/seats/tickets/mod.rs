@@ -73,18 +73,21 @@ pub struct Gate {
     /// Whether no one may scan here any more.
     #[n(5)]
     pub is_closed: bool,
-    /// Accounts that could scan here before, and until when. Their devices may still have offline scans to upload. At most
-    /// `GATE_USERS_MAX`.
+    /// Accounts that could scan here before. Their devices may still have offline scans to upload. At most `GATE_USERS_MAX`.
     #[n(6)]
-    pub former: Vec<(UserId, Timestamp)>,
+    pub former: Vec<UserId>,
     /// Entries that staff took back, of tickets that were last scanned here.
     #[n(7)]
     pub undone: u32,
+    /// Those of `users` that are links, each with its creator and the time of its creation.
+    #[n(8)]
+    pub links: Vec<(UserId, UserId, Timestamp)>,
 }
 
 impl Gate {
     pub(crate) fn new(name: &str) -> Self {
-        Self { name: name.into(), ins: 0, outs: 0, refused: 0, users: Vec::new(), is_closed: false, former: Vec::new(), undone: 0 }
+        let (users, former, links) = Default::default();
+        Self { name: name.into(), ins: 0, outs: 0, refused: 0, users, is_closed: false, former, undone: 0, links }
     }
 
     /// Whether an account may scan here; `None` = the event's coordinator.
@@ -92,18 +95,9 @@ impl Gate {
         !self.is_closed && user.is_none_or(|user| self.users.contains(&user))
     }
 
-    /// Whether offline scans of an account are accepted. Those of former accounts are, because people were admitted by them.
+    /// Whether offline scans of an account are accepted. Those of former accounts are only listed as conflicts.
     pub fn accepts_offline_scans(&self, user: Option<UserId>) -> bool {
-        user.is_none_or(|user| self.users.contains(&user) || self.until(user).is_some())
-    }
-
-    /// Whether an account could no longer scan here at this time.
-    pub fn was_closed_for(&self, user: Option<UserId>, at: Timestamp) -> bool {
-        user.and_then(|user| self.until(user)).is_some_and(|until| until <= at)
-    }
-
-    fn until(&self, user: UserId) -> Option<Timestamp> {
-        self.former.iter().find(|(known, _)| *known == user).map(|(_, until)| *until)
+        user.is_none_or(|user| self.users.contains(&user) || self.former.contains(&user))
     }
 }
 

@@ -13,7 +13,10 @@ use crate::outcome::{Rejection, SeatOutcome};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::payments::pay::{Decision, wrong};
 use crate::seats::transaction::Transaction;
-use crate::time::Timestamp;
+use crate::time::{Millis, Timestamp};
+
+/// How far the clock of an offline gate may be ahead.
+const CLOCK_AHEAD_MAX: Millis = Millis::from_mins(5);
 
 impl Transaction<'_> {
     /// Scans a ticket. A scan that was recorded before, perhaps while its gate was offline, is not counted again.
@@ -60,8 +63,11 @@ impl Transaction<'_> {
 
     /// The result of a scan, or the first reason to refuse it. Validity is checked first, then the doors, then earlier entries.
     fn check_scan(&self, scan: &Scan, gate: u16, at: Timestamp) -> Result<(TicketId, Entry), ScanReason> {
-        if scan.offline_at.is_some() && self.sale.book.gates.get(usize::from(gate)).is_some_and(|gate| gate.was_closed_for(scan.by, at)) {
+        if self.sale.book.gates.get(usize::from(gate)).is_some_and(|gate| !gate.allows_scanner(scan.by)) {
             return Err(ScanReason::GateRemoved);
+        }
+        if scan.offline_at > Some(self.now.clock.plus(CLOCK_AHEAD_MAX)) {
+            return Err(ScanReason::FutureTime);
         }
         let Claim { event, ticket, epoch } = scan.claim.ok_or(ScanReason::BadCode)?;
         if event != self.sale.id {
@@ -150,26 +156,30 @@ impl Transaction<'_> {
             }
             None => self.add_gate(name),
         };
-        let now = self.now.at;
         self.change_gate(number, |gate| {
             let before = core::mem::replace(&mut gate.users, users.to_vec());
-            let earlier = core::mem::take(&mut gate.former).into_iter().filter(|(user, _)| !before.contains(user));
-            let former = before.iter().map(|user| (*user, now)).chain(earlier).filter(|(user, _)| !users.contains(user));
+            let earlier = core::mem::take(&mut gate.former).into_iter().filter(|user| !before.contains(user));
+            let former = before.iter().copied().chain(earlier).filter(|user| !users.contains(user));
             gate.former = former.take(GATE_USERS_MAX).collect();
+            gate.links.retain(|(user, ..)| users.contains(user));
             gate.is_closed = is_closed;
         });
         Ok(SeatOutcome::Done)
     }
 
-    /// Adds an account to a gate. If the gate was closed, its earlier accounts do not get their access back.
-    pub(crate) fn add_scanner(&mut self, name: &str, user: UserId) -> Result<SeatOutcome, Rejection> {
+    /// Adds the account of a link to a gate. If the gate was closed, its earlier accounts do not get their access back.
+    pub(crate) fn add_scanner(&mut self, name: &str, user: UserId, creator: UserId) -> Result<SeatOutcome, Rejection> {
         let known = self.sale.book.gate(name).map(|number| &self.sale.book.gates[usize::from(number)]);
         let others = known.iter().filter(|gate| !gate.is_closed).flat_map(|gate| &gate.users).copied().filter(|other| *other != user);
         let users: Vec<UserId> = others.chain([user]).collect();
         if users.len() > GATE_USERS_MAX {
             return Err(wrong(&alloc::format!("a gate has at most {GATE_USERS_MAX} scanners: close it to remove them")));
         }
-        self.set_gate(name, &users, false)
+        let (done, link) = (self.set_gate(name, &users, false)?, (user, creator, self.now.at));
+        if let Some(number) = self.sale.book.gate(name) {
+            self.change_gate(number, |gate| gate.links.push(link));
+        }
+        Ok(done)
     }
 
     fn change_gate(&mut self, number: u16, change: impl FnOnce(&mut Gate)) {

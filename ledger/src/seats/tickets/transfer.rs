@@ -29,7 +29,7 @@ impl Transaction<'_> {
         let moved = match action {
             TicketAction::Scan(scan) => return self.scan(scan),
             TicketAction::SetGate { gate, users, is_closed } => self.set_gate(gate, users, *is_closed),
-            TicketAction::AddScanner { gate, user } => self.add_scanner(gate, *user),
+            TicketAction::AddScanner { gate, user, creator } => self.add_scanner(gate, *user, *creator),
             TicketAction::UndoScan { ticket, gate, by } => self.undo_scan(*ticket, gate.as_deref(), *by),
             TicketAction::Offer { ticket, user, to, is_silent } => self.offer(*ticket, *user, to, *is_silent),
             TicketAction::Withdraw { ticket, user } => self.withdraw(*ticket, *user),
@@ -178,7 +178,7 @@ impl Transaction<'_> {
             }
         }
         let kept = (0..).zip(order.tickets.iter()).filter(|(ordinal, ticket)| !ticket.void && !ordinals.contains(ordinal));
-        let tickets = kept.map(|(_, ticket)| (ticket.ticket_type, ticket.price > 0 || order.total == 0));
+        let tickets = kept.map(|(_, ticket)| (ticket.ticket_type, ticket.price, self.sale.price(ticket.level)));
         let Some(alone) = unaccompanied(&self.sale.terms, tickets) else { return Ok(()) };
         Err(wrong(&format!("the ticket of the type \"{}\" needs a regular ticket: refund it first", alone.name)))
     }

@@ -71,7 +71,6 @@ mod tests {
         let made = Webhook {
             id: WebhookId(5),
             owner: UserId(1),
-            all_events: false,
             url: String::new(),
             types: Vec::new(),
             event: None,

@@ -205,6 +205,7 @@ fn of_accounts(command: &AccountCommand) -> CommandView {
             let orders = count(|record| matches!(record, Delivery::Order(_)));
             named(command, vec![("tickets", tickets), ("orders", orders)])
         }
+        AccountCommand::Access { user, command } => nested("access", command, vec![("user", user.to_string())]),
         AccountCommand::Session { user, command } => nested("session", command, vec![("user", user.to_string())]),
         AccountCommand::Password { user, command } => nested("password", command, vec![("user", user.to_string())]),
         AccountCommand::Email { user, command } => nested("email", command, vec![("user", user.to_string())]),
@@ -342,6 +343,7 @@ mod tests {
         };
         assert_eq!(view::<AccountLedger>(GroupKind::Users, &register), format!("register user={user} role=customer"));
         let command = SessionCommand::Open {
+            totp_step: None,
             session: SessionId(4),
             version: 0,
             token: SecretHash([7; 32]),

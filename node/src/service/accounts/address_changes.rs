@@ -11,7 +11,6 @@ use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 use boxoffice_ledger::time::Millis;
 
 use super::passwords::done_by_link;
-use super::users::account_view;
 use crate::accounts::credentials::{Kind, Named};
 use crate::mail::templates;
 use crate::new_id;
@@ -71,7 +70,7 @@ impl Service {
         }
         let command = EmailCommand::Own { email: account.email.to_string() };
         self.email_step(cx, self.user_group(caller.user), caller.user, command).await?;
-        Ok(account_view(&account))
+        Ok(self.account_view(&account))
     }
 
     /// The link that undoes a change, given its number in the ledger.
@@ -106,7 +105,7 @@ impl Service {
             let change = account.email_changes;
             match account.email_change.as_ref().map(|change| (change.step, change.email.to_string())) {
                 Some((EmailStep::Reserving, email)) => self.take_address(cx, user, email, change).await?,
-                _ => return Ok(account_view(&account)),
+                _ => return Ok(self.account_view(&account)),
             }
         }
         Err(Failure::Unknown)

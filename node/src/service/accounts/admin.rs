@@ -10,7 +10,7 @@ use boxoffice_ledger::ids::{Request, Slot, UserId};
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 use boxoffice_ledger::time::Millis;
 
-use super::users::{account_view, derived_request};
+use super::users::derived_request;
 use crate::service::catalog::events::check_role;
 use crate::service::{Applied, Service, audited, linearizable, refused};
 
@@ -64,7 +64,7 @@ impl Service {
             return Err(Failure::LinkExpired);
         }
         let account = match known {
-            Some(account) => account_view(&self.with_password(Some(account), new.password).await?),
+            Some(account) => self.account_view(&self.with_password(Some(account), new.password).await?),
             None => self.register(cx, request, new).await?.value,
         };
         let user = account.user;
@@ -85,13 +85,10 @@ impl Service {
             AccountOutcome::Rejected(rejection) => return refused(rejection, applied.revision, applied.replayed),
             _ => return Err(Failure::Unknown),
         }
-        let command = AccountCommand::SetRole { request: derived_request(request), user, role: Role::Admin, actor: user };
-        let applied = self.write_account(cx, user, &AccountCommand::Audited(audited(cx, caller, command))).await?;
-        if let AccountOutcome::Rejected(rejection) = applied.outcome {
-            return refused(rejection, applied.revision, applied.replayed);
-        }
+        let command = AccountCommand::SetRole { request: derived_request(request), user, role: Role::Admin, actor: user, email: None };
+        let admin = self.change_access(cx, caller, user, command).await?;
         self.end_claim(WriteContext { cx, caller, request: end }).await?;
-        Ok(applied.written(backend::Account { role: Role::Admin, ..account }))
+        Ok(admin)
     }
 
     /// Switches to a new signing key. The old one stays valid for `overlap`.

@@ -1,9 +1,9 @@
-//! Audit trails. Each group has one of privileged actions, and each group of users also one of denied requests.
+//! Reads the audit trails of groups, and records denied requests.
 
-use boxoffice_api::backend::{AuditPage, BackendResult, Caller, Context, Failure, Read, Trail};
+use boxoffice_api::backend::{AuditPage, BackendResult, Caller, Context, Failure, Read};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::AccountLedger;
-use boxoffice_ledger::audit::{self, Audit};
+use boxoffice_ledger::audit::{self, Audit, Trail, Trails};
 use boxoffice_ledger::command::AccountCommand;
 
 use crate::service::Service;
@@ -21,12 +21,9 @@ impl Service {
         let group = group.map_or_else(|| self.home_group(), GroupId);
         self.counts.kind(group).ok_or(Failure::NotFound("group"))?;
         let (revision, age_ms) = self.fresh(cx, group).await?;
-        let cut = |trail: &Audit| self.cut(group, trail, after, limit);
+        let cut = |trails: &Trails| self.cut(group, trails.get(trail), after, limit);
         let value = if let Some(users) = self.replicas.users.get(&group) {
-            let ledger = users.read();
-            cut(if trail == Trail::Denied { ledger.denied() } else { ledger.audit() })
-        } else if trail == Trail::Denied {
-            cut(&Audit::default())
+            cut(users.read().audit())
         } else if let Some(seats) = self.replicas.events.get(&group) {
             cut(seats.read().audit())
         } else {

@@ -62,7 +62,7 @@ impl Service {
     }
 
     /// Whether an account has logged in on a device while it had this version.
-    fn knows_device(&self, user: UserId, version: u32, device: Option<&str>) -> bool {
+    pub(super) fn knows_device(&self, user: UserId, version: u32, device: Option<&str>) -> bool {
         let wanted = Named { user, object: version.into() };
         self.owner_of_device(device.unwrap_or_default()).any(|(_, named)| named == wanted)
     }
@@ -70,30 +70,44 @@ impl Service {
     /// The account with this address, if the password is right. The error does not reveal whether the account exists.
     pub(super) async fn checked_account(&self, cx: Context, email: &str, password: String, device: Option<&str>) -> BackendResult<Account> {
         let found = self.account_at(cx, email).await?;
-        if found.as_ref().is_some_and(|account| self.knows_device(account.id, account.version, device)) {
-            return self.with_password(found, password).await;
+        let group = self.user_slot_group(new_id::slot_of_email(email));
+        let (owner, check) = (found.as_ref(), self.with_password(found.clone(), password));
+        match owner.filter(|account| self.knows_device(account.id, account.version, device)) {
+            Some(account) => self.count_if_wrong(cx, group, &format!("device {}", account.id), owner, check.await).await,
+            None => self.throttled(cx, group, email, owner, check).await,
         }
-        self.check_password_throttled(cx, self.user_slot_group(new_id::slot_of_email(email)), email, found, password).await
     }
 
-    /// The account, if the password is right, for a caller who may be guessing. After a few wrong passwords for the same `name`, callers
-    /// must wait. The group counts them. A name has the form of an address.
-    pub(super) async fn check_password_throttled(
+    /// Checks a password or a code of a caller who may be guessing. After a few wrong ones for the same `name`, callers must wait. The
+    /// group counts them. A name that is no e-mail address has a space, so that no log-in counts for it.
+    pub(super) async fn throttled<T>(
         &self,
         cx: Context,
         group: GroupId,
         name: &str,
-        account: Option<Account>,
-        password: String,
-    ) -> BackendResult<Account> {
+        account: Option<&Account>,
+        check: impl Future<Output = BackendResult<T>>,
+    ) -> BackendResult<T> {
         let _turn = self.accounts.address_locks.take(name).await;
         if let Some(retry_at) = self.ask(linearizable(cx), group).password_wait(name.into()).await?.value {
             return Err(Failure::Guessed { retry_at });
         }
-        let checked = self.with_password(account, password).await;
-        if let Err(Failure::BadCredentials) = checked {
-            let wrong = AccountCommand::WrongPassword { email: name.to_owned() };
-            self.write::<AccountLedger>(cx, group, &wrong).await?;
+        self.count_if_wrong(cx, group, name, account, check.await).await
+    }
+
+    async fn count_if_wrong<T>(
+        &self,
+        cx: Context,
+        group: GroupId,
+        name: &str,
+        account: Option<&Account>,
+        checked: BackendResult<T>,
+    ) -> BackendResult<T> {
+        if let Err(Failure::BadCredentials | Failure::WrongCode) = checked {
+            let address = cx.from.map(|address| address.to_string()).unwrap_or_default();
+            tracing::info!(user = account.map(|account| account.id.to_string()), address, "log-in failed");
+            let account = account.map(|account| (account.id, account.role));
+            self.write::<AccountLedger>(cx, group, &AccountCommand::WrongPassword { name: name.to_owned(), account, address }).await?;
         }
         checked
     }

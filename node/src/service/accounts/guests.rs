@@ -2,17 +2,15 @@
 //! groups about tickets. Opening the link again continues a hand-over that was interrupted.
 
 use async_trait::async_trait;
-use boxoffice_api::backend::{BackendResult, Caller, Context, Failure, Grant, Guests, OpenedSession, Visitor, WriteContext, Written};
-use boxoffice_ledger::accounts::{Account, AccountLedger};
-use boxoffice_ledger::command::{AccountCommand, EmailCommand, GuestCommand, Role, SessionCommand};
+use boxoffice_api::backend::{BackendResult, Caller, Context, Failure, Guests, OpenedSession, Visitor, Written, unproved_session};
+use boxoffice_ledger::accounts::Account;
+use boxoffice_ledger::command::{AccountCommand, GuestCommand, Role, SessionCommand};
 use boxoffice_ledger::ids::{EventId, OrderId, Request, SessionId, TicketId, UserId};
 use boxoffice_ledger::model::tickets::TicketAction;
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 use boxoffice_ledger::time::{Millis, Now};
-use futures::future::try_join_all;
 
 use super::passwords::done_by_link;
-use super::users::account_view;
 use crate::accounts::credentials::{Kind, Named};
 use crate::mail::{Email, SendError, notices, templates};
 use crate::new_id;
@@ -37,41 +35,18 @@ impl Guests for Service {
     async fn open_guest(&self, cx: Context, email: &str, name: String, visitor: Visitor) -> BackendResult<OpenedSession> {
         let user = UserId::new(new_id::now_ms(), new_id::slot_of_email(email), new_id::entropy());
         self.guest_write(cx, user, GuestCommand::Open { email: email.into(), name: name.clone() }).await?;
-        let account = boxoffice_api::backend::Account { user, email: email.into(), name, role: Role::Guest, version: 0 };
-        self.guest_session(cx, account, visitor).await
+        let account = boxoffice_api::backend::Account::new(user, email.into(), name, Role::Guest);
+        self.guest_session(cx, account, unproved_session(user), visitor).await
     }
 
-    async fn correct_guest(
-        &self,
-        cx: Context,
-        caller: Caller,
-        session: SessionId,
-        email: &str,
-    ) -> BackendResult<boxoffice_api::backend::Account> {
-        let command = GuestCommand::Correct { email: email.into(), session };
-        match self.guest_write(cx, caller.user, command).await.map_err(Failure::first) {
-            Err(Failure::Rejected(Rejection::NotFound { .. }, revision)) => {
-                let detail = "only the browser in which the tickets were bought can correct the address".into();
-                return Err(Failure::Rejected(Rejection::WrongState { detail }, revision));
-            }
-            other => other?,
-        }
-        let account = self.account_now(cx, caller.user).await?.ok_or(Failure::NotFound("user"))?;
-        // The address is corrected in any case, and the guest needs the new session. They can also replace each code themselves.
-        if account.email_changes > 0
-            && let Err(failure) = self.reissue_all(cx, &account).await
-        {
-            tracing::warn!(user = %account.id, ?failure, "failed to replace the ticket codes of a guest who corrected their address");
-        }
-        Ok(account_view(&account))
-    }
-
-    async fn open_guest_link(&self, cx: Context, token: &str, visitor: Visitor) -> BackendResult<OpenedSession> {
+    async fn open_guest_link(&self, cx: Context, token: &str) -> BackendResult<OpenedSession> {
         let account = self.guest_of_link(cx, token).await?;
         if account.heir.is_some() {
             return Err(Failure::LinkExpired);
         }
-        self.guest_session(cx, account_view(&account), visitor).await
+        let session = SessionId::new(new_id::now_ms(), account.id.slot(), new_id::entropy());
+        // Whoever typed the address can list the sessions, and must not learn where its owner is.
+        self.guest_session(cx, self.account_view(&account), session, Visitor::default()).await
     }
 
     async fn claim_guest(&self, cx: Context, request: Request, token: &str, password: String) -> BackendResult<Written<()>> {
@@ -83,9 +58,6 @@ impl Guests for Service {
         if !is_retry {
             let guest = self.guest_of_link(cx, token).await?;
             self.free_if_stale(cx, &guest.email).await?;
-            if guest.moved {
-                self.reserve_corrected(cx, &guest).await?;
-            }
         }
         let command = GuestCommand::Claim { request, token: self.credentials.hash(token), hash };
         done_by_link(self.write_account(cx, user, &AccountCommand::Guest { user, command }).await?)
@@ -120,17 +92,15 @@ impl Service {
         Ok(true)
     }
 
-    /// Records how many orders a guest has been e-mailed about. `change` is the number of address corrections when the e-mail was sent.
-    pub async fn mark_mailed(&self, cx: Context, user: UserId, orders: u32, change: u32) -> BackendResult<()> {
-        self.guest_write(cx, user, GuestCommand::Invited { orders, change }).await
+    /// Records how many orders a guest has been e-mailed about.
+    pub async fn mark_mailed(&self, cx: Context, user: UserId, orders: u32) -> BackendResult<()> {
+        self.guest_write(cx, user, GuestCommand::Invited { orders }).await
     }
 
     /// Mails the guests with this address the links to their tickets. Returns whether there are any.
     pub async fn mail_guests_at(&self, cx: Context, email: &str) -> Result<bool, SendError> {
-        let asked = self.counts.user_groups().map(|group| self.ask(cx, group).guests_at(email.into(), GUESTS_MAX));
-        let mut guests: Vec<Account> = try_join_all(asked).await?.into_iter().flat_map(|read| read.value).collect();
-        guests.sort_by_key(|guest| std::cmp::Reverse(guest.opened_at));
-        guests.truncate(GUESTS_MAX);
+        let group = self.user_slot_group(new_id::slot_of_email(email));
+        let guests = self.ask(cx, group).guests_at(email.into(), GUESTS_MAX).await?.value;
         let has_any = !guests.is_empty();
         for guest in guests {
             mail_result(self.ask_user(cx, guest.id).mail_guest(guest).await)?;
@@ -173,17 +143,6 @@ impl Service {
         Ok((text, orders.iter().map(|order| order.id).collect()))
     }
 
-    /// Reserves the corrected address of a guest who becomes a customer. Its slot may be in another group.
-    async fn reserve_corrected(&self, cx: Context, guest: &Account) -> BackendResult<()> {
-        let group = self.user_slot_group(new_id::slot_of_email(&guest.email));
-        let command = EmailCommand::Reserve { email: guest.email.to_string(), change: guest.email_changes };
-        let applied = self.write::<AccountLedger>(cx, group, &AccountCommand::Email { user: guest.id, command }).await?;
-        match applied.outcome {
-            AccountOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
-            _ => Ok(()),
-        }
-    }
-
     /// The guest of a mailed link, confirmed by a quorum.
     async fn guest_of_link(&self, cx: Context, token: &str) -> BackendResult<Account> {
         let user = self.credentials.read(Kind::Guest, token).ok_or(Failure::LinkExpired)?.user;
@@ -199,13 +158,18 @@ impl Service {
         }
     }
 
-    async fn guest_session(&self, cx: Context, account: boxoffice_api::backend::Account, visitor: Visitor) -> BackendResult<OpenedSession> {
+    async fn guest_session(
+        &self,
+        cx: Context,
+        account: boxoffice_api::backend::Account,
+        session: SessionId,
+        visitor: Visitor,
+    ) -> BackendResult<OpenedSession> {
         let user = account.user;
-        let session = SessionId::new(new_id::now_ms(), user.slot(), new_id::entropy());
         let refresh_token = self.credentials.draw(Kind::Refresh, Named { user, object: session.0 });
         let Visitor { address, user_agent: agent, .. } = visitor;
         let token = self.credentials.hash(&refresh_token);
-        let command = SessionCommand::Open { session, version: account.version, token, address, agent };
+        let command = SessionCommand::Open { session, version: account.version, token, address, agent, totp_step: None };
         let applied = self.write_account(cx, user, &AccountCommand::Session { user, command }).await?;
         match applied.outcome {
             AccountOutcome::Done => Ok(OpenedSession { account, session, refresh_token, device: None }),
@@ -228,18 +192,6 @@ impl Service {
         found.sort_unstable();
         found.dedup();
         Ok(found)
-    }
-
-    /// Replaces the codes that were mailed to a guest's previous address, once for each correction.
-    async fn reissue_all(&self, cx: Context, guest: &Account) -> BackendResult<()> {
-        let cx = Context { grant: cx.grant.map(|grant| Grant { version: Some(guest.version), ..grant }), ..cx };
-        let writes = self.tickets_of_guest(cx, guest.id).await?.into_iter().map(|(event, ticket)| {
-            let request = new_id::request(b"boxoffice 2026 guest reissue", ticket.0, &guest.email_changes.to_le_bytes());
-            self.reissue(WriteContext { cx, caller: Caller { user: guest.id, role: guest.role }, request }, event, ticket)
-        });
-        let mut failures = futures::future::join_all(writes).await.into_iter().filter_map(Result::err).map(Failure::first);
-        // Some tickets keep their codes, such as those that were used.
-        failures.find(|failure| !matches!(failure, Failure::Rejected(..))).map_or(Ok(()), Err)
     }
 
     /// Moves one ticket. Returns false for one that is void or was moved before.

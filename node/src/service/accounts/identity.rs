@@ -3,6 +3,7 @@
 use async_trait::async_trait;
 use boxoffice_api::backend::Freshness;
 use boxoffice_api::backend::*;
+use boxoffice_ledger::audit::Trail;
 use boxoffice_ledger::catalog::KeyEpoch;
 use boxoffice_ledger::command::{Role, Scopes};
 use boxoffice_ledger::ids::{KeyId, Request, SessionId, UserId};
@@ -22,19 +23,30 @@ impl Identity for Service {
     }
 
     async fn set_role(&self, write: WriteContext, user: UserId, role: Role) -> BackendResult<Written<Account>> {
-        self.set_role(write, user, role).await
+        self.set_role(write, user, None, role).await
     }
 
-    async fn log_in(&self, cx: Context, email: &str, password: String, visitor: Visitor) -> BackendResult<OpenedSession> {
-        self.log_in(cx, email, password, visitor).await
+    async fn log_in(
+        &self,
+        cx: Context,
+        email: &str,
+        password: String,
+        code: Option<String>,
+        visitor: Visitor,
+    ) -> BackendResult<OpenedSession> {
+        self.log_in(cx, email, password, code, visitor).await
     }
 
     async fn refresh(&self, cx: Context, token: &str) -> BackendResult<OpenedSession> {
         self.refresh_session(cx, token).await
     }
 
-    fn owner_of_device(&self, text: &str) -> Option<UserId> {
-        self.owner_of_device(text).next().map(|(_, named)| named.user)
+    async fn known_device(&self, cx: Context, email: &str, device: Option<&str>) -> BackendResult<Option<UserId>> {
+        if self.owner_of_device(device.unwrap_or_default()).next().is_none() {
+            return Ok(None);
+        }
+        let account = self.account_at(cx, email).await?;
+        Ok(account.filter(|account| self.knows_device(account.id, account.version, device)).map(|account| account.id))
     }
 
     fn new_device(&self, account: &Account, known: Option<&str>) -> String {

@@ -63,7 +63,7 @@ impl Service {
         let (user, secret, now) = (named.user, self.credentials.hash(text), self.clock());
         let select = |account: Account, applied: Now| {
             let key = account.key(secret, now.max(applied.clock)).filter(|_| account.erasure.is_none())?;
-            Some((Caller { user, role: account.role }, key.scopes))
+            Some((Caller { user, role: self.account_view(&account).rights() }, key.scopes))
         };
         Ok(self.find_in_account(cx, user, select).await?.map(|found| found.value))
     }

@@ -15,6 +15,7 @@ mod passwords;
 mod personal_data;
 mod sessions;
 mod staff;
+mod totp;
 mod users;
 
 use std::sync::Arc;
@@ -31,17 +32,15 @@ pub struct State {
     address_locks: AddressLocks,
     /// How long guests are kept after their last event.
     guests_kept_for: Millis,
-    single_organiser: bool,
+    requires_second_factor: bool,
+    /// The name of the house in authenticator apps.
+    issuer: String,
 }
 
 impl State {
     pub fn new(config: &Config, passwords: Arc<Passwords>) -> Self {
         let guests_kept_for = Millis::from_mins(u64::from(config.accounts.erase_guests_after_days) * 24 * 60);
-        Self { passwords, address_locks: AddressLocks::default(), guests_kept_for, single_organiser: config.single_organiser }
-    }
-
-    /// Whether all coordinators manage all events, venues and performers; see `staff.rs`.
-    pub fn is_single_organiser(&self) -> bool {
-        self.single_organiser
+        let (requires_second_factor, issuer) = (config.accounts.require_second_factor, config.site.name.replace(':', " "));
+        Self { passwords, address_locks: AddressLocks::default(), guests_kept_for, requires_second_factor, issuer }
     }
 }

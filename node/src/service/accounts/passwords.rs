@@ -6,7 +6,6 @@ use boxoffice_ledger::command::{AccountCommand, PasswordCommand};
 use boxoffice_ledger::ids::{Request, SessionId};
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 
-use super::users::account_view;
 use crate::accounts::credentials::{Kind, Named};
 use crate::mail::{Email, templates};
 use crate::service::{Applied, Service, linearizable, refused};
@@ -30,7 +29,7 @@ impl Service {
         let command = PasswordCommand::Set { request, version: account.version, hash, keep };
         let applied = self.write_account(cx, user, &AccountCommand::Password { user, command }).await?;
         let version = self.after_access_ended(cx, caller, &applied).await?;
-        Ok(applied.written(backend::Account { version, ..account_view(&account) }))
+        Ok(applied.written(backend::Account { version, ..self.account_view(&account) }))
     }
 
     /// Sets a new password, given the token of a mailed link.

@@ -6,12 +6,11 @@ use boxoffice_api::backend::{
     Written,
 };
 use boxoffice_ledger::accounts::AccountLedger;
-use boxoffice_ledger::audit::{self, AuditEntry};
+use boxoffice_ledger::audit::AuditEntry;
 use boxoffice_ledger::command::AccountCommand;
 use boxoffice_ledger::ids::UserId;
 use boxoffice_ledger::outcome::AccountOutcome;
 
-use super::users::account_view;
 use crate::mail::templates;
 use crate::service::mail::links::LinkRequest;
 use crate::service::payments::orders::refund_view;
@@ -29,7 +28,7 @@ impl PersonalData for Service {
         let applied = self.write_account(cx, caller.user, &command).await?;
         match applied.outcome {
             AccountOutcome::Rejected(rejection) => refused(rejection, applied.revision, applied.replayed),
-            _ => Ok(applied.written(backend::Account { name, ..account_view(&account) })),
+            _ => Ok(applied.written(backend::Account { name, ..self.account_view(&account) })),
         }
     }
 
@@ -59,7 +58,7 @@ impl PersonalData for Service {
         let others = former.chain(account.email_change.iter().map(|change| &change.email)).filter(|email| **email != account.email);
         let other_emails = others.map(ToString::to_string).collect();
         let value = Export {
-            account: account_view(&account),
+            account: self.account_view(&account),
             created_at: account.opened_at,
             email_confirmed: account.email_confirmed,
             other_emails,
@@ -86,6 +85,6 @@ impl PersonalData for Service {
 /// The entries about what an account did, or what was done to it with a mailed link. Those of admins have the admin's network address.
 fn audit_of(accounts: &AccountLedger, user: UserId) -> Vec<AuditEntry> {
     let id = user.to_string();
-    let entries = [accounts.audit(), accounts.denied()].into_iter().flat_map(|trail| audit::page(trail, None, usize::MAX));
+    let entries = accounts.audit().entries().into_iter();
     entries.filter(|entry| entry.actor.map_or(entry.object == id, |actor| actor == user)).cloned().collect()
 }

@@ -5,12 +5,11 @@ use boxoffice_api::backend::{
     Written,
 };
 use boxoffice_api::wire::{Rfc3339, Text};
-use boxoffice_ledger::accounts::{Account, SESSION_TTL, Session};
-use boxoffice_ledger::command::{AccountCommand, PasswordCommand, SessionCommand};
+use boxoffice_ledger::accounts::{Account, Session};
+use boxoffice_ledger::command::{AccountCommand, PasswordCommand, Role, SessionCommand};
 use boxoffice_ledger::ids::{SessionId, UserId};
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 
-use super::users::account_view;
 use crate::accounts::credentials::{Kind, Named};
 use crate::accounts::passwords;
 use crate::new_id;
@@ -19,16 +18,31 @@ use crate::service::{Applied, Service, linearizable, refused};
 
 impl Service {
     /// Checks a password and opens a session. Without an account this takes as long as with a wrong password.
-    pub(super) async fn log_in(&self, cx: Context, email: &str, password: String, visitor: Visitor) -> BackendResult<OpenedSession> {
+    pub(super) async fn log_in(
+        &self,
+        cx: Context,
+        email: &str,
+        password: String,
+        code: Option<String>,
+        visitor: Visitor,
+    ) -> BackendResult<OpenedSession> {
         let account = self.checked_account(cx, email, password.clone(), visitor.device.as_deref()).await?;
+        if account.is_suspended {
+            return Err(Failure::Suspended);
+        }
+        let totp_step = match account.totp {
+            Some(totp) => Some(self.check_code(cx, &account, totp.seed, &code.ok_or(Failure::SecondFactorRequired)?).await?),
+            None => None,
+        };
         let session = SessionId::new(new_id::now_ms(), account.id.slot(), new_id::entropy());
         let refresh_token = self.credentials.draw(Kind::Refresh, Named { user: account.id, object: session.0 });
         let token = self.credentials.hash(&refresh_token);
         let Visitor { address, user_agent: agent, device } = visitor;
-        let command = SessionCommand::Open { session, version: account.version, token, address, agent };
+        let command = SessionCommand::Open { session, version: account.version, token, address, agent, totp_step };
         let applied = self.write_account(cx, account.id, &AccountCommand::Session { user: account.id, command }).await?;
         match applied.outcome {
             AccountOutcome::Done => {}
+            AccountOutcome::Rejected(Rejection::WrongState { .. }) => return Err(Failure::WrongCode),
             // The password was changed at the same time, or the account is being erased.
             AccountOutcome::Rejected(Rejection::VersionMismatch { .. } | Rejection::NotFound { .. }) => {
                 return Err(Failure::BadCredentials);
@@ -38,7 +52,7 @@ impl Service {
         }
         self.rehash_if_weak(cx, &account, password).await;
         let device = Some(self.new_device(account.id, account.version, device.as_deref()));
-        Ok(OpenedSession { account: account_view(&account), session, refresh_token, device })
+        Ok(OpenedSession { account: self.account_view(&account), session, refresh_token, device })
     }
 
     /// Hashes a password again if its hash has a lower cost than today's. If that fails, the next log-in tries again.
@@ -84,7 +98,7 @@ impl Service {
     async fn continue_session(&self, cx: Context, user: UserId, session: SessionId, token: &str) -> Option<OpenedSession> {
         let account = self.ask_user(Context { freshness: Freshness::Local, ..cx }, user).account(user).await.ok()?.value.0?;
         let is_current = account.erasure.is_none() && account.session(session, self.clock())?.token == self.credentials.hash(token);
-        is_current.then(|| OpenedSession { account: account_view(&account), session, refresh_token: token.to_owned(), device: None })
+        is_current.then(|| OpenedSession { account: self.account_view(&account), session, refresh_token: token.to_owned(), device: None })
     }
 
     /// The account and session of a refresh token; `None` if it is not from this cluster.
@@ -96,8 +110,8 @@ impl Service {
     pub(super) async fn sessions(&self, cx: Context, user: UserId) -> BackendResult<Read<Vec<SessionView>>> {
         let current = cx.grant.and_then(|grant| grant.session);
         Ok(self.ask_user(cx, user).account(user).await?.map(|(account, now)| {
-            let sessions = account.map(|account| account.sessions).unwrap_or_default();
-            sessions.iter().rev().filter(|session| !session.is_expired(now.at)).map(|session| view(session, current)).collect()
+            let Some(Account { sessions, role, .. }) = account else { return Vec::new() };
+            sessions.iter().rev().filter(|session| now.at < session.expires_at(role)).map(|session| view(session, role, current)).collect()
         }))
     }
 
@@ -166,12 +180,12 @@ impl Service {
     }
 }
 
-fn view(session: &Session, current: Option<SessionId>) -> SessionView {
+fn view(session: &Session, role: Role, current: Option<SessionId>) -> SessionView {
     SessionView {
         id: Text(session.id),
         created_at: Rfc3339(session.opened_at),
         last_used_at: Rfc3339(session.used_at),
-        expires_at: Rfc3339(session.used_at.plus(SESSION_TTL)),
+        expires_at: Rfc3339(session.expires_at(role)),
         address: session.address.clone(),
         user_agent: session.agent.clone(),
         current: current == Some(session.id),

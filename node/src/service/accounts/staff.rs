@@ -1,11 +1,10 @@
-//! The staff: who they are, and who manages what.
+//! The staff: who they are, their roles, and suspensions of any account.
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{Account, BackendResult, Caller, Context, Failure, Page, Read, Team, WriteContext, Written};
-use boxoffice_ledger::command::Role;
+use boxoffice_ledger::command::{AccessCommand, AccountCommand, Role};
 use boxoffice_ledger::ids::UserId;
 
-use super::users::account_view;
 use crate::new_id;
 use crate::service::catalog::events::{check_role, invalid};
 use crate::service::catalog::venues::page_of;
@@ -21,11 +20,27 @@ impl Team for Service {
             // A response has one revision: that of the first group.
             let all = all.get_or_insert(Read { value: Vec::new(), revision: found.revision, age_ms: 0 });
             all.age_ms = all.age_ms.max(found.age_ms);
-            all.value.extend(found.value.iter().map(account_view).filter(|account| after.is_none_or(|after| account.user > after)));
+            all.value.extend(
+                found
+                    .value
+                    .iter()
+                    .map(|account| self.account_view(account))
+                    .filter(|account| after.is_none_or(|after| account.user > after)),
+            );
         }
         let mut all = all.ok_or(Failure::NotFound("group"))?;
         all.value.sort_unstable_by_key(|account| account.user);
         Ok(all.map(|accounts| page_of(accounts, limit, |account| account.user.to_string())))
+    }
+
+    async fn find_account(&self, cx: Context, email: &str) -> BackendResult<Read<Page<Account>>> {
+        let items = self.account_at(cx, email).await?.iter().map(|account| self.account_view(account)).collect();
+        Ok(self.ask(cx, self.user_slot_group(new_id::slot_of_email(email))).position().await?.map(|()| Page { items, next: None }))
+    }
+
+    async fn suspend(&self, write: WriteContext, user: UserId, is_suspended: bool) -> BackendResult<Written<Account>> {
+        let command = AccessCommand::Suspend { request: write.request, actor: write.caller.user, is_suspended };
+        self.change_access(write.cx, write.caller, user, AccountCommand::Access { user, command }).await
     }
 
     async fn set_staff_role(&self, write: WriteContext, email: &str, role: Role) -> BackendResult<Written<Account>> {
@@ -41,22 +56,11 @@ impl Team for Service {
         if role > account.role && !account.email_confirmed {
             return Err(invalid("/email", "unconfirmed", "is not confirmed: ask your colleague to log in and confirm it, then try again"));
         }
-        self.set_role(write, account.id, role).await
-    }
-
-    fn is_single_organiser(&self) -> bool {
-        self.accounts.is_single_organiser()
+        self.set_role(write, account.id, Some(email.into()), role).await
     }
 }
 
 impl Service {
-    /// Whether the caller manages an event, a venue or a performer with this owner; `None` = it belongs to the operators. Operators manage
-    /// everything. Coordinators manage what they own, and with `single_organiser` everything else too.
-    pub fn manages(&self, caller: Caller, owner: Option<UserId>) -> bool {
-        caller.role >= Role::Operator
-            || (caller.role >= Role::Coordinator && (self.accounts.is_single_organiser() || owner == Some(caller.user)))
-    }
-
     /// Whether a guest has bought tickets with this address.
     async fn has_guest_at(&self, cx: Context, email: &str) -> BackendResult<bool> {
         let group = self.user_slot_group(new_id::slot_of_email(email));

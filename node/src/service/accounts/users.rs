@@ -1,7 +1,9 @@
 //! Accounts: registration, look-up by address, passwords and roles.
 
 use boxoffice_api::auth::password;
-use boxoffice_api::backend::{self, BackendResult, Caller, Context, Failure, Freshness, NewAccount, Read, WriteContext, Written};
+use boxoffice_api::backend::{
+    self, BackendResult, Caller, Context, Failure, Freshness, NewAccount, Read, SecondFactor, WriteContext, Written,
+};
 use boxoffice_ledger::accounts::{Account, AccountLedger, EmailChange, EmailStep, FormerAddress};
 use boxoffice_ledger::command::{AccountCommand, EmailCommand, Role};
 use boxoffice_ledger::ids::{Request, UserId};
@@ -19,13 +21,18 @@ impl From<Busy> for Failure {
     }
 }
 
-/// The parts of an account that callers see.
-pub fn account_view(account: &Account) -> backend::Account {
-    let (email, name) = (account.email.to_string(), account.name.clone());
-    backend::Account { user: account.id, email, name, role: account.role, version: account.version }
-}
-
 impl Service {
+    /// The parts of an account that callers see.
+    pub(super) fn account_view(&self, account: &Account) -> backend::Account {
+        let second_factor = match account.totp {
+            Some(_) => SecondFactor::Enabled,
+            None if self.accounts.requires_second_factor && account.role >= Role::Coordinator => SecondFactor::Required,
+            None => SecondFactor::None,
+        };
+        let Account { id: user, role, version, is_suspended, .. } = *account;
+        backend::Account { user, email: account.email.to_string(), name: account.name.clone(), role, version, second_factor, is_suspended }
+    }
+
     /// Writes a command to the group of an account.
     pub async fn write_account(&self, cx: Context, user: UserId, command: &AccountCommand) -> BackendResult<Applied<AccountOutcome>> {
         self.write::<AccountLedger>(cx, self.user_group(user), command).await
@@ -49,7 +56,7 @@ impl Service {
             applied = self.write_account(cx, user, &command).await?;
         }
         match &applied.outcome {
-            AccountOutcome::Registered { user } => Ok(applied.written(backend::Account { user: *user, email, name, role, version: 0 })),
+            AccountOutcome::Registered { user } => Ok(applied.written(backend::Account::new(*user, email, name, role))),
             AccountOutcome::Rejected(rejection) => refused(rejection.clone(), applied.revision, applied.replayed),
             _ => Err(Failure::Unknown),
         }
@@ -90,10 +97,10 @@ impl Service {
     pub(super) async fn own_account(&self, cx: Context, caller: Caller, password: String) -> BackendResult<Account> {
         let account = self.account_now(cx, caller.user).await?;
         let name = match cx.grant.and_then(|grant| grant.session) {
-            Some(session) => format!("{session}@session"),
-            None => format!("{}@session", caller.user),
+            Some(session) => format!("session {session}"),
+            None => format!("session {}", caller.user),
         };
-        self.check_password_throttled(cx, self.user_group(caller.user), &name, account, password).await
+        self.throttled(cx, self.user_group(caller.user), &name, account.as_ref(), self.with_password(account.clone(), password)).await
     }
 
     /// The hash of a new password for an account, unless the password is easy to guess for somebody who knows its name and addresses.
@@ -114,17 +121,34 @@ impl Service {
     }
 
     pub(super) async fn account(&self, cx: Context, user: UserId) -> BackendResult<Read<backend::Account>> {
-        self.find_in_account(cx, user, |account, _| Some(account_view(&account))).await?.ok_or(Failure::NotFound("user"))
+        self.find_in_account(cx, user, |account, _| Some(self.account_view(&account))).await?.ok_or(Failure::NotFound("user"))
     }
 
-    /// Sets the role of an account.
-    pub(super) async fn set_role(&self, write: WriteContext, user: UserId, role: Role) -> BackendResult<Written<backend::Account>> {
+    /// Sets the role of an account, if it still has the `email` by which it was chosen.
+    pub(super) async fn set_role(
+        &self,
+        write: WriteContext,
+        user: UserId,
+        email: Option<String>,
+        role: Role,
+    ) -> BackendResult<Written<backend::Account>> {
         let WriteContext { cx, caller, request } = write;
         check_role(caller, Role::Admin)?;
         if role == Role::Admin && !self.claimed(cx).await? {
             self.end_claim(WriteContext { request: derived_request(request), ..write }).await?;
         }
-        let command = AccountCommand::SetRole { request, user, role, actor: caller.user };
+        let command = AccountCommand::SetRole { request, user, role, actor: caller.user, email };
+        self.change_access(cx, caller, user, command).await
+    }
+
+    /// Writes an audited command about an account, and returns the account as it is afterwards.
+    pub(super) async fn change_access(
+        &self,
+        cx: Context,
+        caller: Caller,
+        user: UserId,
+        command: AccountCommand,
+    ) -> BackendResult<Written<backend::Account>> {
         let applied = self.write_account(cx, user, &AccountCommand::Audited(audited(cx, caller, command))).await?;
         match applied.outcome {
             AccountOutcome::Rejected(Rejection::VersionMismatch { .. }) => return Err(Failure::LoggedOut),
@@ -132,8 +156,7 @@ impl Service {
             _ => {}
         }
         let fresh = Context { freshness: Freshness::AtLeast(applied.revision), ..cx };
-        let account = self.account(fresh, user).await?.value;
-        Ok(applied.written(backend::Account { role, ..account }))
+        Ok(applied.written(self.account(fresh, user).await?.value))
     }
 
     /// Releases an address that points to an account which no longer needs it: its change can no longer be undone, or a very late command
@@ -149,7 +172,6 @@ impl Service {
             account = self.account_now(cx, pointer.user).await?;
         }
         let reserves = |change: &EmailChange| change.step == EmailStep::Reserving && *change.email == *email;
-        // A guest has a pointer only while they register an account with the address.
         let wanted = |account: &Account| {
             *account.email == *email
                 || account.email_change.as_ref().is_some_and(reserves)

@@ -1,7 +1,7 @@
 //! Sales at the box office. Staff hold the seats, and one entry sells them to a new guest. The payment provider is not involved.
 
 use boxoffice_api::backend::{BackendResult, Booking, Failure, HoldInput, InPersonSale, Payment, Person, WriteContext, Written};
-use boxoffice_ledger::command::{GuestCommand, HoldBounds, PaymentCommand, SeatCommand};
+use boxoffice_ledger::command::{GuestCommand, HoldBounds, PaymentCommand, Role, SeatCommand};
 use boxoffice_ledger::ids::{EventId, HoldId, OrderId, Slot, UserId};
 use boxoffice_ledger::model::orders::InPerson;
 use boxoffice_ledger::outcome::{HoldInfo, SeatOutcome};
@@ -15,7 +15,7 @@ impl Service {
     /// The hold is neither shed nor bound to a sale round: someone is standing at the counter.
     pub(super) async fn hold_in_person(&self, write: WriteContext, event: EventId, input: HoldInput) -> BackendResult<Written<HoldInfo>> {
         let WriteContext { cx, caller, request } = write;
-        let doors_close = self.own_event(cx, caller, event).await?.doors().1;
+        let doors_close = self.event_for(cx, caller, Role::Seller, event).await?.doors().1;
         let bounds = HoldBounds { sales_end: Some(doors_close), is_in_person: true, ..HoldBounds::default() };
         let (hold, HoldInput { choice, expect_total, promo, .. }) = (HoldId::new(new_id::now_ms(), event.slot(), new_id::entropy()), input);
         let command = SeatCommand::Hold { request, event, hold, user: caller.user, choice, expect_total, promo, bounds };
@@ -33,7 +33,7 @@ impl Service {
         let WriteContext { cx, caller, request } = write;
         check_same_slot(event, hold)?;
         self.check_open()?;
-        self.own_event(cx, caller, event).await?;
+        self.event_for(cx, caller, Role::Seller, event).await?;
         self.get_hold(cx, caller, event, hold).await?;
         // Booking needs no such proof, but this issues tickets without a payment.
         self.check_access_remains(cx).await?;

@@ -37,7 +37,7 @@ impl Pricing for Service {
 
     async fn set_price_policy(&self, write: WriteContext, event: EventId, change: PolicyChange) -> BackendResult<Written<PricesView>> {
         let WriteContext { cx, caller, request } = write;
-        let terms = self.own_event(cx, caller, event).await?.terms;
+        let terms = self.event_to_manage(cx, caller, event).await?.terms;
         let PolicyChange { level, policy, price, reason } = change;
         if let Some(detail) = price.and_then(|price| self.price_error(terms.currency, price)) {
             return Err(invalid("/price", "not_payable", &detail));

@@ -63,7 +63,7 @@ impl Promotions for Service {
 impl Service {
     async fn promo_write(&self, write: WriteContext, event: EventId, action: PromoAction) -> BackendResult<Applied<SeatOutcome>> {
         let WriteContext { cx, caller, request } = write;
-        self.own_event(cx, caller, event).await?;
+        self.event_to_manage(cx, caller, event).await?;
         let command = SeatCommand::Audited(audited(cx, caller, SeatCommand::Promo { request, event, action }));
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &command).await?;
         match applied.outcome {
@@ -94,7 +94,7 @@ impl Service {
         what: &'static str,
         select: impl Fn(&EventSale) -> Option<T>,
     ) -> BackendResult<Read<T>> {
-        self.own_event(cx, caller, event).await?;
+        self.event_to_manage(cx, caller, event).await?;
         // Another node may have just created the item, so confirm its absence with a quorum.
         for freshness in [cx.freshness, Freshness::Linearizable] {
             let Read { value: sale, revision, age_ms } = self.frozen_sale(Context { freshness, ..cx }, event).await?;

@@ -3,7 +3,7 @@
 use async_trait::async_trait;
 use boxoffice_api::backend::{BackendResult, Caller, Context, Failure, Read, WaitlistInput, Waitlists, WriteContext, Written};
 use boxoffice_ledger::command::QueueCommand;
-use boxoffice_ledger::ids::EventId;
+use boxoffice_ledger::ids::{EventId, UserId};
 use boxoffice_ledger::seats::{SeatLedger, WaitlistView};
 use futures::future::try_join_all;
 
@@ -31,9 +31,10 @@ impl Waitlists for Service {
         Ok(applied.written(view))
     }
 
-    async fn leave_waitlist(&self, write: WriteContext, event: EventId) -> BackendResult<Written<()>> {
+    async fn leave_waitlist(&self, write: WriteContext, event: EventId, user: UserId) -> BackendResult<Written<()>> {
         let WriteContext { cx, caller, request } = write;
-        let applied = self.queue_write(cx, None, QueueCommand::LeaveWaitlist { request, event, user: caller.user }).await?;
+        let staff = (caller.user != user).then_some(caller);
+        let applied = self.queue_write(cx, staff, QueueCommand::LeaveWaitlist { request, event, user }).await?;
         Ok(applied.written(()))
     }
 

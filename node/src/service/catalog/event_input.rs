@@ -8,7 +8,7 @@ use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::Rejection;
 
 use super::import::names::of_person;
-use super::venues::{blank_venue, changed_venue, owner_of_new};
+use super::venues::{blank_venue, changed_venue};
 use crate::new_id;
 use crate::service::{Service, linearizable};
 
@@ -16,7 +16,7 @@ impl Service {
     /// The event to store. Nothing is written unless all checks pass. If a later step fails, a retry finds or replays the earlier ones.
     pub(super) async fn prepare_event(&self, write: WriteContext, input: EventInput) -> BackendResult<Event> {
         let EventInput { mut event, venue, plan, performers, problems } = input;
-        let WriteContext { cx, caller, request } = write;
+        let WriteContext { cx, request, .. } = write;
         if let Err(refusal) = self.check_event(write, &event, performers.as_deref().unwrap_or_default(), problems).await {
             self.refuse_if_new(cx, CATALOG, request, refusal).await?;
         }
@@ -24,7 +24,7 @@ impl Service {
             event.plan = self.store_plan(cx, &plan).await?;
         }
         if let Some(input) = venue {
-            let venue = Venue { plan: Some(event.plan), ..changed_venue(blank_venue(caller), input)? };
+            let venue = Venue { plan: Some(event.plan), ..changed_venue(blank_venue(), input)? };
             event.venue = self.put_venue_entry(part_of(write, "venue"), venue).await?.value.id;
         }
         if let Some(performers) = performers {
@@ -49,7 +49,7 @@ impl Service {
         mut problems: Vec<Problem>,
     ) -> BackendResult<()> {
         let cx = write.cx;
-        let old = if event.version == 0 { None } else { Some(self.own_event(cx, write.caller, event.id).await?) };
+        let old = if event.version == 0 { None } else { Some(self.event_to_manage(cx, write.caller, event.id).await?) };
         // The catalog would refuse it too, but only after its venue and performers were created.
         if let Some(current) = old.as_ref().map(|old| old.version).filter(|current| *current != event.version) {
             return Err(Failure::Rejected(Rejection::VersionMismatch { current }, self.fresh(cx, CATALOG).await?.0));
@@ -109,8 +109,7 @@ impl Service {
             PerformerRef::Name(name) => name,
         };
         self.barrier(write.cx, CATALOG).await?;
-        if let Some(id) = self.current_names().performer(&of_person(&name), owner_of_new(write.caller), self.accounts.is_single_organiser())
-        {
+        if let Some(id) = self.current_names().performer(&of_person(&name)) {
             return Ok(id);
         }
         let write = part_of(write, &format!("performer {name}"));

@@ -52,16 +52,10 @@ impl Events for Service {
 
     async fn event(&self, cx: Context, caller: Option<Caller>, id: EventId) -> BackendResult<Read<EventView>> {
         let found = self.find(cx, &self.replicas.catalog, |catalog| self.listing(catalog, id)).await?;
-        let may_see = |event: &Event| event.status != EventStatus::Draft || caller.is_some_and(|caller| self.may_manage(caller, event));
+        let may_see = |event: &Event| event.status != EventStatus::Draft || caller.is_some_and(|caller| caller.role >= Role::Coordinator);
         let visible = found.filter(|found| may_see(&found.value.event)).ok_or(Failure::NotFound("event"))?;
         let sale = self.newest_sale(cx, id).await?;
         Ok(visible.map(|view| EventView { sale, ..view }))
-    }
-
-    async fn managed_event(&self, cx: Context, caller: Caller, id: EventId) -> BackendResult<Read<EventView>> {
-        check_role(caller, Role::Coordinator)?;
-        let found = self.event(cx, Some(caller), id).await?;
-        if self.may_manage(caller, &found.value.event) { Ok(found) } else { Err(Failure::NotFound("event")) }
     }
 
     /// The cursor is the rank of the last event on the page: the start if it is upcoming, or its complement.
@@ -77,7 +71,8 @@ impl Events for Service {
         let (after, now) = (cursor.map(|text| parse(text).ok_or_else(bad_cursor)).transpose()?, self.clock());
         let rank = |event: &Event| {
             let is_past = event.status != EventStatus::Draft && event.doors().1 <= now;
-            let fits = when.is_none_or(|when| is_past == (when == When::Past)) && self.may_manage(caller, event);
+            let is_visible = event.status != EventStatus::Draft || caller.role >= Role::Coordinator;
+            let fits = when.is_none_or(|when| is_past == (when == When::Past)) && is_visible;
             Some((if is_past { !event.starts_at.0 } else { event.starts_at.0 }, event.id)).filter(|rank| fits && Some(*rank) > after)
         };
         let Read { value: mut ranks, revision, age_ms } =
@@ -96,7 +91,7 @@ impl Events for Service {
 
     async fn delete_draft(&self, write: WriteContext, event: EventId) -> BackendResult<Written<()>> {
         let WriteContext { cx, caller, request } = write;
-        if let Err(refusal) = self.own_event(cx, caller, event).await {
+        if let Err(refusal) = self.event_to_manage(cx, caller, event).await {
             self.refuse_if_new(cx, CATALOG, request, refusal).await?;
         }
         let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::DeleteEvent { request, event }));
@@ -106,13 +101,13 @@ impl Events for Service {
     }
 
     async fn set_capacity(&self, write: WriteContext, event: EventId, area: AreaIndex, capacity: u32) -> BackendResult<Written<()>> {
-        self.own_event(write.cx, write.caller, event).await?;
+        self.event_to_manage(write.cx, write.caller, event).await?;
         self.staff_write(write, event, SeatCommand::SetCapacity { request: write.request, event, area, capacity }).await
     }
 
     async fn publish_event(&self, write: WriteContext, id: EventId, open: Option<bool>) -> BackendResult<Written<EventView>> {
         let WriteContext { cx, caller, request } = write;
-        let mut event = self.own_event(cx, caller, id).await?;
+        let mut event = self.event_to_manage(cx, caller, id).await?;
         if event.starts_at <= self.clock() {
             let refusal = invalid("/starts_at", "in_the_past", "the event would already have started: change its start first");
             self.refuse_if_new(cx, CATALOG, request, refusal).await?;
@@ -129,7 +124,7 @@ impl Events for Service {
 
     async fn postpone_event(&self, write: WriteContext, id: EventId, starts_at: Option<Timestamp>) -> BackendResult<Written<EventView>> {
         let WriteContext { cx, caller, request } = write;
-        let mut event = self.own_event(cx, caller, id).await?;
+        let mut event = self.event_to_manage(cx, caller, id).await?;
         let refusal = match starts_at {
             _ if event.status != EventStatus::Published => {
                 let detail = format!("the event is {}: only a published event can be postponed", event.status.into_str());
@@ -155,7 +150,7 @@ impl Events for Service {
 
     async fn move_sale(&self, write: WriteContext, id: EventId, action: SaleAction) -> BackendResult<Written<SaleState>> {
         let WriteContext { cx, caller, request } = write;
-        let mut event = self.own_event(cx, caller, id).await?;
+        let mut event = self.event_to_manage(cx, caller, id).await?;
         if matches!(action, SaleAction::Open | SaleAction::Resume) && event.sales_end() <= self.clock() {
             let refusal = invalid("/sales_end_at", "in_the_past", "the sale has ended: PATCH /event/{id} with a later sales_end_at first");
             self.refuse_if_new(cx, self.event_group(id), request, refusal).await?;
@@ -188,7 +183,7 @@ impl Events for Service {
         reason: String,
     ) -> BackendResult<Written<Vec<HoldId>>> {
         let WriteContext { cx, caller, request } = write;
-        self.own_event(cx, caller, event).await?;
+        self.event_to_manage(cx, caller, event).await?;
         let command = SeatCommand::Block { request, event, seats, action, reason };
         #[cfg(debug_assertions)]
         let command = boxoffice_ledger::testing::next_level::upgrade_command(command);
@@ -241,16 +236,15 @@ impl Service {
         is_too_early.then(|| invalid("/starts_at", "too_early", "the sale would end before it opens"))
     }
 
-    pub fn may_manage(&self, caller: Caller, event: &Event) -> bool {
-        self.manages(caller, Some(event.owner))
+    /// An event, if the caller may manage events.
+    pub async fn event_to_manage(&self, cx: Context, caller: Caller, id: EventId) -> BackendResult<Event> {
+        self.event_for(cx, caller, Role::Coordinator, id).await
     }
 
-    /// An event that the caller may manage.
-    pub async fn own_event(&self, cx: Context, caller: Caller, id: EventId) -> BackendResult<Event> {
-        check_role(caller, Role::Coordinator)?;
-        let event =
-            self.find(cx, &self.replicas.catalog, |catalog| catalog.event(id).cloned()).await?.ok_or(Failure::NotFound("event"))?.value;
-        if self.may_manage(caller, &event) { Ok(event) } else { Err(Failure::NotFound("event")) }
+    /// An event, if the caller has at least this role.
+    pub async fn event_for(&self, cx: Context, caller: Caller, role: Role, id: EventId) -> BackendResult<Event> {
+        check_role(caller, role)?;
+        Ok(self.find(cx, &self.replicas.catalog, |catalog| catalog.event(id).cloned()).await?.ok_or(Failure::NotFound("event"))?.value)
     }
 
     /// Writes a command of staff to an event's group, with an entry in the audit trail.
@@ -296,6 +290,7 @@ pub fn check_role(caller: Caller, role: Role) -> BackendResult<()> {
     Err(Failure::Forbidden(match role {
         Role::Admin => "this requires the role admin",
         Role::Operator => "this requires the role operator",
+        Role::Seller => "this requires the role seller, and for an API key the scope events",
         _ => "this requires the role coordinator",
     }))
 }

@@ -14,7 +14,7 @@ use boxoffice_api::backend::{
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::{CatalogCommand, Event, EventStatus, Performer, Role, SaleTerms, Venue};
-use boxoffice_ledger::ids::{EventId, PerformerId, PlanHash, Request, RequestId, Slot, UserId, VenueId};
+use boxoffice_ledger::ids::{EventId, PerformerId, PlanHash, Request, RequestId, Slot, VenueId};
 use boxoffice_ledger::model::plan::encode_plan;
 use boxoffice_ledger::model::plan::{Area, Level, LevelIndex, Plan, Point};
 use boxoffice_ledger::outcome::{CatalogOutcome, Rejection};
@@ -22,7 +22,6 @@ use futures::{StreamExt, TryStreamExt, stream};
 
 use super::events::check_role;
 use super::venues::chunks;
-use super::venues::owner_of_new;
 use crate::service::{Service, audited, refused};
 pub use names::Names;
 
@@ -63,22 +62,17 @@ impl Import<'_> {
     /// The venue of each place. Creates those that do not exist.
     async fn venues(&mut self, items: &[ImportItem], tally: &mut ImportTally) -> BackendResult<BTreeMap<String, VenueId>> {
         let places: BTreeMap<String, &ImportPlace> = items.iter().map(|item| (names::of_place(&item.place), &item.place)).collect();
-        let owner = owner_of_new(self.caller);
         let (found, missing) = {
             let mut names = self.service.catalog.names.lock();
             names.refresh(&self.service.replicas.catalog.read());
-            split(
-                places
-                    .into_iter()
-                    .map(|(name, place)| (names.venue(&name, owner, self.service.accounts.is_single_organiser()), name, place)),
-            )
+            split(places.into_iter().map(|(name, place)| (names.venue(&name), name, place)))
         };
         tally.reused = found.len();
         let plans: BTreeSet<u32> = items.iter().map(|item| item.place.capacity).collect();
         for capacity in plans {
             self.plan(capacity).await?;
         }
-        let id = |name: &str| VenueId::new(0, Slot::new(0), owned_hash("venue", name, owner));
+        let id = |name: &str| VenueId::new(0, Slot::new(0), hash("venue", &[name.as_bytes()]));
         let venue = |(name, place): &(String, &ImportPlace)| {
             let id = id(name);
             let command = |request| CatalogCommand::PutVenue {
@@ -92,7 +86,6 @@ impl Import<'_> {
                     plan: Some(hashed(&general_admission(place.capacity)).0),
                     capacity: place.capacity,
                     address: None,
-                    owner,
                     version: 0,
                 },
             };
@@ -115,18 +108,14 @@ impl Import<'_> {
     async fn performers(&mut self, items: &[ImportItem], tally: &mut ImportTally) -> BackendResult<BTreeMap<String, PerformerId>> {
         let all: BTreeMap<String, &(String, String)> =
             items.iter().flat_map(|item| &item.performers).map(|performer| (names::of_person(&performer.0), performer)).collect();
-        let owner = owner_of_new(self.caller);
         let (found, missing) = {
             let names = self.service.catalog.names.lock();
-            split(
-                all.into_iter()
-                    .map(|(name, performer)| (names.performer(&name, owner, self.service.accounts.is_single_organiser()), name, performer)),
-            )
+            split(all.into_iter().map(|(name, performer)| (names.performer(&name), name, performer)))
         };
         tally.reused = found.len();
-        let id = |name: &String| PerformerId::new(0, Slot::new(0), owned_hash("performer", name, owner));
+        let id = |name: &String| PerformerId::new(0, Slot::new(0), hash("performer", &[name.as_bytes()]));
         let performer = |(name, (shown, genre)): &(String, &(String, String))| {
-            let performer = Performer { id: id(name), name: shown.clone(), genre: genre.clone(), owner, version: 0 };
+            let performer = Performer { id: id(name), name: shown.clone(), genre: genre.clone(), version: 0 };
             (performer.id.0, CatalogCommand::PutPerformer { request: request(performer.id.0), performer })
         };
         let puts = self.put_all(missing.iter().map(performer).collect()).await?;
@@ -142,25 +131,13 @@ impl Import<'_> {
         Ok(performers)
     }
 
-    /// The id of the event with this key, so that a second import finds it. Each coordinator has their own ids, and the coordinators of a
-    /// single organiser share theirs. An event from before that setting changed keeps its id.
-    fn event_id(&self, key: &str) -> EventId {
-        let [own, shared] = [self.caller.user.0, 0].map(|owner| {
-            let entropy = hash("event", &[&owner.to_le_bytes(), key.as_bytes()]);
-            EventId::new(0, Slot::new((entropy >> 112) as u16), entropy)
-        });
-        let catalog = self.service.replicas.catalog.read();
-        let is_managed = |id: &EventId| catalog.event(*id).is_some_and(|event| self.service.manages(self.caller, Some(event.owner)));
-        [own, shared].into_iter().find(is_managed).unwrap_or(if self.service.accounts.is_single_organiser() { shared } else { own })
-    }
-
     async fn events(
         &mut self,
         items: Vec<ImportItem>,
         places: &BTreeMap<String, VenueId>,
         performers: &BTreeMap<String, PerformerId>,
     ) -> BackendResult<Vec<ImportOutcome>> {
-        let ids: Vec<EventId> = items.iter().map(|item| self.event_id(&item.key)).collect();
+        let ids: Vec<EventId> = items.iter().map(|item| event_id(&item.key)).collect();
         let mut outcomes: Vec<Option<ImportOutcome>> = vec![None; ids.len()];
         let mut commands = Vec::new();
         {
@@ -315,12 +292,10 @@ fn hash(kind: &str, parts: &[&[u8]]) -> u128 {
     u128::from_le_bytes(id)
 }
 
-/// The same for an object with an owner. Two coordinators who import the same name get an object each, so that neither changes the other's.
-fn owned_hash(kind: &str, name: &str, owner: Option<UserId>) -> u128 {
-    match owner {
-        None => hash(kind, &[name.as_bytes()]),
-        Some(owner) => hash(kind, &[name.as_bytes(), &owner.0.to_le_bytes()]),
-    }
+/// The id of the event with this key, so that a second import finds it.
+fn event_id(key: &str) -> EventId {
+    let entropy = hash("event", &[key.as_bytes()]);
+    EventId::new(0, Slot::new((entropy >> 112) as u16), entropy)
 }
 
 /// Whether an event was imported. The id of an imported event has no creation time.

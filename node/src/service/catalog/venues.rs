@@ -4,14 +4,14 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{
-    BackendResult, Caller, Catalog, Context, Failure, Freshness, Page, PerformerInput, Read, SaleRound, SaleStage, SeatMap, SectionCount,
+    BackendResult, Catalog, Context, Failure, Freshness, Page, PerformerInput, Read, SaleRound, SaleStage, SeatMap, SectionCount,
     VenueInput, WriteContext, Written,
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::limits::{PLAN_BYTES_MAX, PLAN_CHUNK_BYTES};
 use boxoffice_ledger::catalog::CatalogLedger;
-use boxoffice_ledger::command::{BlobChunk, CatalogCommand, Event, EventStatus, Performer, Role, Venue};
-use boxoffice_ledger::ids::{EventId, PerformerId, PlanHash, Slot, UserId, VenueId};
+use boxoffice_ledger::command::{BlobChunk, CatalogCommand, Performer, Role, Venue};
+use boxoffice_ledger::ids::{EventId, PerformerId, PlanHash, Slot, VenueId};
 use boxoffice_ledger::model::plan::Plan;
 use boxoffice_ledger::model::plan::encode_plan;
 use boxoffice_ledger::outcome::CatalogOutcome;
@@ -20,7 +20,6 @@ use parking_lot::MutexGuard;
 use super::events::{bad_cursor, check_role, invalid};
 use super::import::Names;
 use super::import::names::place;
-use crate::mail::templates;
 use crate::new_id;
 use crate::service::{Applied, Service, audited, refused};
 
@@ -62,34 +61,18 @@ impl Catalog for Service {
         let WriteContext { cx, caller, .. } = write;
         check_role(caller, Role::Coordinator)?;
         let before = match target {
-            Some((id, version)) => Venue { version, ..self.own_venue(cx, caller, id).await? },
-            None => blank_venue(caller),
+            Some((id, version)) => Venue { version, ..Venue::clone(&self.venue(cx, id).await?.value) },
+            None => blank_venue(),
         };
-        let venue = changed_venue(before.clone(), input)?;
-        if venue.version != 0 && venue != before {
-            self.check_not_shown_elsewhere(caller, |event| event.venue == venue.id)?;
-        }
+        let venue = changed_venue(before, input)?;
         self.put_venue_entry(write, venue).await
-    }
-
-    async fn propose_correction(&self, cx: Context, caller: Caller, id: VenueId, text: String) -> BackendResult<()> {
-        let venue = self.venue(cx, id).await?.value;
-        let owner = match venue.owner {
-            Some(owner) => self.account_now(cx, owner).await?,
-            None => None,
-        };
-        let owner = owner.ok_or(Failure::Forbidden("only operators can change this venue: ask them"))?;
-        let from = self.account_now(cx, caller.user).await?;
-        let from = from.as_ref().map_or("The cluster's staff", |account| &account.email);
-        let message = templates::correction(owner.email.to_string(), &venue.name, from, &text);
-        self.mail.send(message).await.map_err(|_| Failure::Overloaded(5000))
     }
 
     /// Writes the chunks of the plan first, then the venue with the plan's hash.
     async fn put_plan(&self, write: WriteContext, id: VenueId, plan: Plan) -> BackendResult<Written<Arc<Venue>>> {
         let WriteContext { cx, caller, .. } = write;
         check_role(caller, Role::Coordinator)?;
-        let venue = self.own_venue(cx, caller, id).await?;
+        let venue = Venue::clone(&self.venue(cx, id).await?.value);
         let hash = self.store_plan(cx, &plan).await?;
         self.put_venue_entry(write, Venue { plan: Some(hash), capacity: plan.capacity(), ..venue }).await
     }
@@ -111,10 +94,10 @@ impl Catalog for Service {
         Ok(hash)
     }
 
-    async fn find_venue(&self, cx: Context, caller: Caller, name: &str, city: &str) -> BackendResult<Option<Arc<Venue>>> {
+    async fn find_venue(&self, cx: Context, name: &str, city: &str) -> BackendResult<Option<Arc<Venue>>> {
         self.fresh(cx, CATALOG).await?;
         let wanted = place(name, city);
-        let id = self.current_names().venue(&wanted, owner_of_new(caller), self.accounts.is_single_organiser());
+        let id = self.current_names().venue(&wanted);
         // The index keeps former names.
         let venue = id.and_then(|id| self.replicas.catalog.read().venue(id).cloned());
         Ok(venue.filter(|venue| place(&venue.name, &venue.city) == wanted).map(Arc::new))
@@ -144,25 +127,16 @@ impl Catalog for Service {
         let WriteContext { cx, caller, request } = write;
         check_role(caller, Role::Coordinator)?;
         let mut performer = match target {
-            Some((id, version)) => {
-                let performer = Performer::clone(&self.performer(cx, id).await?.value);
-                self.check_manages(caller, performer.owner, "this performer belongs to another organiser")?;
-                Performer { version, ..performer }
-            }
+            Some((id, version)) => Performer { version, ..Performer::clone(&self.performer(cx, id).await?.value) },
             None => Performer {
                 id: PerformerId::new(new_id::now_ms(), CATALOG_SLOT, new_id::entropy()),
                 name: String::new(),
                 genre: String::new(),
-                owner: owner_of_new(caller),
                 version: 0,
             },
         };
-        let shown = (performer.name.clone(), performer.genre.clone());
         performer.name = input.name.unwrap_or(performer.name);
         performer.genre = input.genre.unwrap_or(performer.genre);
-        if performer.version != 0 && shown != (performer.name.clone(), performer.genre.clone()) {
-            self.check_not_shown_elsewhere(caller, |event| event.performers.contains(&performer.id))?;
-        }
         let command = CatalogCommand::Audited(audited(cx, caller, CatalogCommand::PutPerformer { request, performer }));
         let applied = self.write::<CatalogLedger>(cx, CATALOG, &command).await?;
         let id = PerformerId(self.wait_for_stored(cx, &applied).await?);
@@ -177,32 +151,6 @@ impl Service {
         let mut names = self.catalog.names.lock();
         names.refresh(&self.replicas.catalog.read());
         names
-    }
-
-    /// A venue that the caller may change.
-    async fn own_venue(&self, cx: Context, caller: Caller, id: VenueId) -> BackendResult<Venue> {
-        let venue = Venue::clone(&self.venue(cx, id).await?.value);
-        self.check_manages(
-            caller,
-            venue.owner,
-            "this venue belongs to another organiser: suggest a correction with POST /venue/{id}/correction",
-        )?;
-        Ok(venue)
-    }
-
-    fn check_manages(&self, caller: Caller, owner: Option<UserId>, detail: &'static str) -> BackendResult<()> {
-        if self.manages(caller, owner) { Ok(()) } else { Err(Failure::Forbidden(detail)) }
-    }
-
-    /// Refuses a change that is visible on the public pages of events that the caller does not manage.
-    fn check_not_shown_elsewhere(&self, caller: Caller, shows: impl Fn(&Event) -> bool) -> BackendResult<()> {
-        let now = self.clock();
-        let is_others =
-            |event: &Event| !self.manages(caller, Some(event.owner)) && event.status == EventStatus::Published && event.over_at() > now;
-        if self.replicas.catalog.read().events().any(|event| shows(event) && is_others(event)) {
-            return Err(Failure::Forbidden("events of other organisers use this: ask an operator to change it"));
-        }
-        Ok(())
     }
 
     pub(super) async fn put_venue_entry(&self, write: WriteContext, venue: Venue) -> BackendResult<Written<Arc<Venue>>> {
@@ -261,7 +209,7 @@ impl Service {
     }
 }
 
-pub(super) fn blank_venue(caller: Caller) -> Venue {
+pub(super) fn blank_venue() -> Venue {
     Venue {
         id: VenueId::new(new_id::now_ms(), CATALOG_SLOT, new_id::entropy()),
         name: String::new(),
@@ -271,7 +219,6 @@ pub(super) fn blank_venue(caller: Caller) -> Venue {
         plan: None,
         capacity: 0,
         address: None,
-        owner: owner_of_new(caller),
         version: 0,
     }
 }
@@ -286,11 +233,6 @@ pub(super) fn changed_venue(mut venue: Venue, input: VenueInput) -> BackendResul
         return Err(invalid("/time_zone", "unknown_time_zone", "use an IANA name such as America/New_York"));
     }
     Ok(venue)
-}
-
-/// The owner of a new object. What operators create belongs to all operators.
-pub(super) fn owner_of_new(caller: Caller) -> Option<UserId> {
-    (caller.role < Role::Operator).then_some(caller.user)
 }
 
 /// Splits an encoded plan into chunks, one per command.

@@ -1,14 +1,12 @@
-//! The change feed: which groups a client follows, from which position, and which changes it may see. The changes come from the journal
-//! of any holder, and the owners of events from the catalog.
+//! The change feed: which groups a client follows, and from which position. The changes come from the journal of any holder.
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{After, BackendResult, Caller, ChangeFeed, ChangeFilter, ChangePage, ChangeView, Context, Failure};
 use boxoffice_api::changes::{event as event_of, kind, wants};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
-use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::Role;
-use boxoffice_ledger::ids::{EventId, UserId};
+use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::change::{Change, ChangeId};
 use boxoffice_ledger::model::journal::JournalRow;
 use boxoffice_ledger::money::Currency;
@@ -25,8 +23,6 @@ const READS_MAX: usize = 64;
 
 /// Which changes a reader gets.
 pub struct Scope<'a> {
-    /// Only the events that this coordinator manages. `None` = all events, and each change names its user.
-    pub owner: Option<UserId>,
     pub event: Option<EventId>,
     /// Only these types; empty = all.
     pub types: &'a [String],
@@ -47,11 +43,10 @@ impl ChangeFeed for Service {
     async fn changes(&self, cx: Context, caller: Caller, filter: &ChangeFilter, after: &After, limit: usize) -> BackendResult<ChangePage> {
         check_role(caller, Role::Coordinator)?;
         if let Some(event) = filter.event {
-            self.own_event(cx, caller, event).await?;
+            self.event_to_manage(cx, caller, event).await?;
         }
         let start = self.begin(cx, filter, after).await?;
-        let owner = (caller.role < Role::Operator).then_some(caller.user);
-        let scope = Scope { owner, event: filter.event, types: &filter.types };
+        let scope = Scope { event: filter.event, types: &filter.types };
         let mut page = ChangePage { start: start.clone(), is_end: true, ..ChangePage::default() };
         let mut gone = false;
         for place in start {
@@ -185,12 +180,12 @@ impl Service {
             }
             let (Some(event), Some(kind)) = (event_of(change), kind(change)) else { continue };
             let is_asked = scope.event.is_none_or(|only| only == event) && wants(scope.types, kind);
-            if !is_asked || !self.is_in_scope(cx, scope, event).await? {
+            if !is_asked {
                 continue;
             }
             let id = ChangeId { group, index: row.index, number: *number };
             let currency = if matches!(change, Change::Price { .. }) { self.currency_of(cx, event).await? } else { None };
-            items.push(ChangeView { id, at: row.at, change: change.clone(), with_user: scope.owner.is_none(), currency });
+            items.push(ChangeView { id, at: row.at, change: change.clone(), currency });
         }
         Ok(WHOLE)
     }
@@ -199,17 +194,5 @@ impl Service {
     async fn currency_of(&self, cx: Context, event: EventId) -> BackendResult<Option<Currency>> {
         let found = self.find(cx, &self.replicas.catalog, |catalog| catalog.event(event).map(|event| event.terms.currency)).await?;
         Ok(found.map(|found| found.value))
-    }
-
-    /// Whether the reader may see an event's changes. An event that this node's catalog does not have yet is confirmed by a quorum.
-    async fn is_in_scope(&self, cx: Context, scope: &Scope<'_>, event: EventId) -> BackendResult<bool> {
-        let Some(user) = scope.owner else { return Ok(true) };
-        let reader = Caller { user, role: Role::Coordinator };
-        let select = |catalog: &CatalogLedger| catalog.event(event).map(|event| event.owner);
-        if let Some(known) = select(&self.replicas.catalog.read()) {
-            return Ok(self.manages(reader, Some(known)));
-        }
-        let found = self.find(cx, &self.replicas.catalog, select).await?;
-        Ok(found.is_some_and(|found| self.manages(reader, Some(found.value))))
     }
 }

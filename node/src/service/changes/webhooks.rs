@@ -33,12 +33,11 @@ impl WebhookAdmin for Service {
         check_role(caller, Role::Coordinator)?;
         self.check_url(&new.url)?;
         if let Some(event) = new.event {
-            self.own_event(cx, caller, event).await?;
+            self.event_to_manage(cx, caller, event).await?;
         }
         let webhook = Webhook {
             id: WebhookId::new(new_id::now_ms(), Slot::new(0), new_id::entropy()),
             owner: caller.user,
-            all_events: caller.role >= Role::Operator,
             url: new.url,
             types: new.types,
             event: new.event,
@@ -244,20 +243,19 @@ impl Service {
     }
 }
 
-/// Whether a webhook with this owner may be called. The owner must have the role that it was created with, and must not have ended all
+/// Whether a webhook with this owner may be called. The owner must still be a coordinator, and must not have ended all
 /// access to the account since the webhook was last changed: an attacker may have changed it.
 pub fn allows_calls(owner: Option<&Account>, webhook: &Webhook) -> bool {
-    let least = if webhook.all_events { Role::Operator } else { Role::Coordinator };
     let stands = |ended: Timestamp| ended == Timestamp(0) || ended < webhook.set_at.max(webhook.created_at);
-    owner.is_none_or(|account| account.role >= least && stands(account.access_ended_at))
+    owner.is_none_or(|account| account.role >= Role::Coordinator && stands(account.access_ended_at))
 }
 
 /// The changes that a webhook gets.
 pub fn scope_of(webhook: &Webhook) -> Scope<'_> {
-    Scope { owner: (!webhook.all_events).then_some(webhook.owner), event: webhook.event, types: &webhook.types }
+    Scope { event: webhook.event, types: &webhook.types }
 }
 
-/// A webhook is personal even with `single_organiser`. It stops when its owner loses access, so a colleague who could change its URL would
+/// A webhook is personal. It stops when its owner loses access, so a colleague who could change its URL would
 /// keep getting changes after they have left.
 fn may_use(webhook: &Webhook, caller: Caller) -> bool {
     webhook.owner == caller.user || caller.role >= Role::Operator

@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use boxoffice_api::backend::{BackendResult, Context, Failure};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
+use boxoffice_ledger::ids::MediaHash;
 use boxoffice_ledger::model::members::MemberState;
 use futures::future::try_join_all;
 
@@ -28,7 +29,12 @@ impl Service {
     }
 
     async fn last_copies_of(&self, cx: Context, node: NodeId, group: GroupId) -> BackendResult<BTreeSet<String>> {
-        let missing_on = |node| async move { Some(BTreeSet::from_iter(self.ask_node(cx, group, node).missing_copies().await.ok()?.value)) };
+        // An image may be uploaded long before its event is created.
+        let stored = if group == CATALOG { self.ask_node(with_half_the_time(cx), group, node).images().await.ok() } else { None };
+        let images = &stored.map(|read| read.value).unwrap_or_default();
+        let missing_on = |node| async move {
+            Some(BTreeSet::from_iter(self.ask_node(cx, group, node).missing_copies(images.clone()).await.ok()?.value))
+        };
         let others: Vec<NodeId> = self.settled_holders(group).into_iter().filter(|other| *other != node).collect();
         // The catalog refuses to remove the only holder.
         let mut nowhere = others.is_empty().then(BTreeSet::new);
@@ -44,11 +50,11 @@ impl Service {
     }
 
     /// What a group needs and this node lacks. Images are fetched first, as far as time allows.
-    pub async fn missing_copies(&self, cx: Context, group: GroupId) -> BackendResult<Vec<String>> {
+    pub async fn missing_copies(&self, cx: Context, group: GroupId, images: Vec<MediaHash>) -> BackendResult<Vec<String>> {
         let webhooks = waiting_for_others(self, cx, group).await?;
         let mut missing: Vec<String> = webhooks.iter().map(|webhook| format!("changes that webhook {webhook} has not received")).collect();
         if group == CATALOG {
-            let images = self.missing_images(with_half_the_time(cx).deadline).await;
+            let images = self.missing_images(images, with_half_the_time(cx).deadline).await;
             missing.extend(images.iter().map(|image| format!("image {image}")));
             return Ok(missing);
         }

@@ -65,7 +65,7 @@ impl Service {
         let (now, mut unsent) = (self.clock(), Unsent::default());
         for replica in self.replicas.users.values() {
             let accounts = replica.read();
-            for (user, orders, _) in accounts.unmailed_guests() {
+            for (user, orders) in accounts.unmailed_guests() {
                 let unmailed = orders.saturating_sub(accounts.user(user).map_or(0, |guest| guest.invited));
                 let oldest = accounts.orders_of(user, None).take(unmailed as usize).map(|order| order.confirmed_at).min();
                 unsent.add(1, oldest.map_or(0, |oldest| now.0.saturating_sub(oldest.0)));

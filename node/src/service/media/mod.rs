@@ -49,9 +49,10 @@ impl MediaLibrary for Service {
 }
 
 impl Service {
-    /// The images of events that this node still lacks, after fetching them until the deadline.
-    pub async fn missing_images(&self, deadline: Instant) -> Vec<MediaHash> {
-        let images: BTreeSet<MediaHash> = self.replicas.catalog.read().events().flat_map(|event| event.images.iter().copied()).collect();
+    /// Which of these images and of those of events this node still lacks, after fetching them until the deadline.
+    pub async fn missing_images(&self, more: Vec<MediaHash>, deadline: Instant) -> Vec<MediaHash> {
+        let images: BTreeSet<MediaHash> =
+            self.replicas.catalog.read().events().flat_map(|event| event.images.iter().copied()).chain(more).collect();
         let (library, mut missing) = (&self.media.library, Vec::new());
         for image in images {
             if library.lacks(image).await {

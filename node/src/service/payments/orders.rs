@@ -17,7 +17,7 @@ use crate::service::archive::reads::FoundOrder;
 #[async_trait]
 impl Orders for Service {
     async fn sale_status(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<SaleStatus>> {
-        let known = self.own_event(cx, caller, event).await?;
+        let known = self.event_to_manage(cx, caller, event).await?;
         let (end, tax_bps) = (known.sales_end(), known.tax_bps.unwrap_or(0));
         let Read { value: frozen, revision, age_ms } = self.frozen_sale(cx, event).await?;
         let (totals, (stage, _)) = (frozen.totals(), SaleStage::at(frozen.state(), frozen.terms().opens_at, end, self.clock()));
@@ -80,31 +80,10 @@ impl Orders for Service {
 }
 
 impl Service {
-    /// An order of an event that the caller manages.
-    pub(super) async fn managed_order(&self, cx: Context, caller: Caller, order: OrderId) -> BackendResult<FoundOrder> {
-        let found = self.find_order(cx, order, None).await?.ok_or(Failure::NotFound("order"))?.value;
-        self.check_staff(cx, caller, found.event).await?;
-        Ok(found)
-    }
-
     /// An order that the caller may see.
     pub(super) async fn order_of(&self, cx: Context, caller: Caller, order: OrderId) -> BackendResult<Read<FoundOrder>> {
         let found = self.find_order(cx, order, Some(caller.user)).await?.ok_or(Failure::NotFound("order"))?;
-        if found.value.order.user != caller.user {
-            self.check_staff(cx, caller, found.value.event).await?;
-        }
-        Ok(found)
-    }
-
-    /// Fails with "not found" if the caller is not staff of the event, so that the response does not reveal the order.
-    pub(super) async fn check_staff(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<()> {
-        if caller.role < Role::Coordinator {
-            return Err(Failure::NotFound("order"));
-        }
-        self.own_event(cx, caller, event).await.map(drop).map_err(|failure| match failure {
-            Failure::NotFound(_) | Failure::Forbidden(_) => Failure::NotFound("order"),
-            other => other,
-        })
+        if found.value.order.user == caller.user || caller.role >= Role::Seller { Ok(found) } else { Err(Failure::NotFound("order")) }
     }
 }
 

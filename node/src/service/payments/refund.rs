@@ -6,7 +6,7 @@
 
 use async_trait::async_trait;
 use boxoffice_api::backend::{BackendResult, Context, Failure, Freshness, RefundInput, RefundView, Refunds, WriteContext, Written};
-use boxoffice_ledger::command::{PaymentCommand, SeatCommand};
+use boxoffice_ledger::command::{PaymentCommand, Role, SeatCommand};
 use boxoffice_ledger::ids::{EventId, OrderId, RefundId, Request, UserId};
 use boxoffice_ledger::limits::REPORTS_MAX;
 use boxoffice_ledger::model::orders::{Actor, DisputeState, OpenRefund, RefundReport};
@@ -22,6 +22,7 @@ use super::reconcile::StepOutcome;
 use crate::new_id;
 use crate::payments::{DisputeReport, NewRefund, NoResponse, Origin, ProviderStatus, Refunding};
 use crate::service::archive::reads::FoundOrder;
+use crate::service::catalog::events::check_role;
 use crate::service::{Service, audited, context_of_system, refused};
 
 #[async_trait]
@@ -34,7 +35,8 @@ impl Refunds for Service {
         let actor = if known.user == caller.user && !needs_staff {
             Actor::User(caller.user)
         } else {
-            self.check_staff(cx, caller, event).await?;
+            let is_at_counter = known.in_person.is_some() && !input.block;
+            check_role(caller, if is_at_counter { Role::Seller } else { Role::Coordinator })?;
             Actor::Staff(caller.user)
         };
         let refund = refund_of(request, event);

@@ -46,7 +46,7 @@ enum EntryDecision {
 impl Queues for Service {
     async fn create_queue(&self, write: WriteContext, event: EventId, terms: QueueTerms) -> BackendResult<Written<DrawView>> {
         let WriteContext { cx, caller, request } = write;
-        self.own_event(cx, caller, event).await?;
+        self.event_to_manage(cx, caller, event).await?;
         check_close(&terms, self.sale_end(event), "/closes_at")?;
         // A new node does not know the incarnation of the cluster before it has data.
         self.barrier(cx, self.event_group(event)).await?;
@@ -58,7 +58,7 @@ impl Queues for Service {
 
     async fn control_queue(&self, write: WriteContext, event: EventId, action: QueueAction, reason: String) -> BackendResult<Written<()>> {
         let WriteContext { cx, caller, request } = write;
-        self.own_event(cx, caller, event).await?;
+        self.event_to_manage(cx, caller, event).await?;
         if let QueueAction::Change { closes_at: Some(closes_at), .. } = action {
             let terms = self.read_queue(cx, event, |queue, _| QueueTerms { closes_at, ..queue.terms().clone() }).await?.value;
             check_close(&terms, self.sale_end(event), "/closes_at")?;
@@ -68,7 +68,7 @@ impl Queues for Service {
     }
 
     async fn draw_with_beacon(&self, cx: Context, caller: Caller, event: EventId, signature: Signature) -> BackendResult<Written<()>> {
-        self.own_event(cx, caller, event).await?;
+        self.event_to_manage(cx, caller, event).await?;
         // Which round counts is known only after the close, and this node may be behind.
         self.barrier(cx, self.event_group(event)).await?;
         let Read { value: closing, revision, .. } = self.read_queue(cx, event, |queue, _| queue.closing()).await?;
@@ -83,7 +83,7 @@ impl Queues for Service {
     }
 
     async fn queue_status(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<QueueStatus>> {
-        self.own_event(cx, caller, event).await?;
+        self.event_to_manage(cx, caller, event).await?;
         let status = |queue: &Queue, sale: &EventSale| QueueStatus {
             entered: queue.entered(),
             holding: sale.holders(),
@@ -94,7 +94,7 @@ impl Queues for Service {
     }
 
     async fn queue_inside(&self, cx: Context, caller: Caller, event: EventId, limit: usize) -> BackendResult<Read<Vec<Inside>>> {
-        self.own_event(cx, caller, event).await?;
+        self.event_to_manage(cx, caller, event).await?;
         let Read { value: sale, revision, age_ms } = self.read_queue(cx, event, |_, sale| sale.clone()).await?;
         let value = self.read_for_client(cx, move |_| Ok(sale.inside().into_iter().take(limit).collect())).await?;
         Ok(Read { value, revision, age_ms })
@@ -102,7 +102,7 @@ impl Queues for Service {
 
     async fn void_places(&self, write: WriteContext, event: EventId, people: Vec<PersonId>, reason: String) -> BackendResult<Written<()>> {
         let WriteContext { cx, caller, request } = write;
-        self.own_event(cx, caller, event).await?;
+        self.event_to_manage(cx, caller, event).await?;
         self.barrier(cx, self.event_group(event)).await?;
         for (at, person) in people.iter().enumerate() {
             if self.numbers_of(event, *person).await?.ok_or(Failure::Overloaded(1_000))?.is_empty() {

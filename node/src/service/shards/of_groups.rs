@@ -9,7 +9,7 @@ use async_trait::async_trait;
 use boxoffice_api::backend::{BackendResult, Context, Failure, Freshness, Read, Revision};
 use boxoffice_cluster_config::groups::GroupKind;
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
-use boxoffice_ledger::ids::Request;
+use boxoffice_ledger::ids::{MediaHash, Request};
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::change::ChangeId;
 use boxoffice_ledger::model::journal::JournalRow;
@@ -144,9 +144,13 @@ impl Local<'_> {
         self.done(tokio::task::spawn_blocking(read).await.map_err(|_| Failure::Overloaded(1_000))?)
     }
 
-    pub(super) async fn missing_copies(self) -> BackendResult<Read<Vec<String>>> {
+    pub(super) async fn images(self) -> BackendResult<Read<Vec<MediaHash>>> {
+        self.done(self.service.media.library().list().await)
+    }
+
+    pub(super) async fn missing_copies(self, images: Vec<MediaHash>) -> BackendResult<Read<Vec<String>>> {
         self.position().await?;
-        self.done(Box::pin(self.service.missing_copies(self.cx, self.group)).await?)
+        self.done(Box::pin(self.service.missing_copies(self.cx, self.group, images)).await?)
     }
 
     pub(super) async fn journal_range(self) -> BackendResult<Read<(ChangeId, ChangeId)>> {

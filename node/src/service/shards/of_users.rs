@@ -2,6 +2,7 @@
 
 use boxoffice_api::backend::{BackendResult, Failure, Read};
 use boxoffice_ledger::accounts::{Account, AccountLedger, ClusterIdentity, Notice, Pointer};
+use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::{EventId, OrderId, Request, SessionId, UserId};
 use boxoffice_ledger::model::tickets::TicketRecord;
 use boxoffice_ledger::time::{Now, Timestamp};
@@ -65,11 +66,18 @@ impl Local<'_> {
             let is_valid = match session {
                 _ if account.version > version => Some(false),
                 Some(session) if account.session(session, ledger.at()).is_none() => None,
+                // An idle group does not advance its time.
+                Some(session) if account.role.is_staff() => Some(account.session(session, self.service.clock()).is_some()),
                 _ => Some(true),
             };
             TokenState { is_valid, email_confirmed: Some(account.email_confirmed) }
         })
         .await
+    }
+
+    pub(super) async fn demoted_since(self, user: UserId, at: Timestamp) -> BackendResult<Read<bool>> {
+        let is_demoted = |account: &Account| account.demoted_at > at || account.is_suspended || account.role < Role::Coordinator;
+        self.accounts(|ledger| ledger.user(user).map_or(ledger.is_erased(user), is_demoted)).await
     }
 
     pub(super) async fn account(self, user: UserId) -> BackendResult<Read<AccountState>> {

@@ -5,7 +5,7 @@ use boxoffice_api::backend::{BackendResult, Read};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::{Account, ClusterIdentity, Notice, Pointer};
 use boxoffice_ledger::command::Delivery;
-use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, Request, SessionId, TicketId, UserId};
+use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, MediaHash, OrderId, PlanHash, RefundId, Request, SessionId, TicketId, UserId};
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::change::ChangeId;
 use boxoffice_ledger::model::merkle::Tree;
@@ -90,8 +90,10 @@ queries! {
     13 fn snapshot() -> Streamed<Option<SnapshotHead>>;
     /// Index, term, node and payload of log entries from `first` on, up to the revision of the context. `None` if they are purged.
     14 fn entries(first: u64, end: u64, bytes_max: usize) -> Read<Option<Vec<(u64, u64, u64, ByteVec)>>>;
-    /// What the group needs outside its ledger, and this holder does not have; for people.
-    15 fn missing_copies() -> Read<Vec<String>>;
+    /// What the group needs outside its ledger, and this holder does not have; for people. The catalog also needs `images`.
+    15 fn missing_copies(images: Vec<MediaHash>) -> Read<Vec<String>>;
+    /// The images that this holder stores.
+    16 fn images() -> Read<Vec<MediaHash>>;
 
     20 fn token_state(user: UserId, version: u32, session: Option<SessionId>) -> Read<TokenState>;
     21 fn account(user: UserId) -> Read<AccountState>;
@@ -122,6 +124,8 @@ queries! {
     35 fn check_delivered(records: Vec<Expected>) -> Read<Compared>;
     /// Whether a request repeats an earlier one, with the same content.
     36 fn reply_exists(request: Request) -> Read<bool>;
+    /// Whether an account has lost the right to manage events at some point after this time.
+    37 fn demoted_since(user: UserId, at: Timestamp) -> Read<bool>;
 
     40 fn sale(event: EventId) -> Read<Option<SaleFacts>>;
     41 fn figures(event: EventId) -> Read<Figures>;

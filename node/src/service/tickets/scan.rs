@@ -10,7 +10,7 @@ use boxoffice_api::backend::{
 };
 use boxoffice_api::wire::{Named, Text};
 use boxoffice_cluster_config::groups::CATALOG;
-use boxoffice_ledger::command::SeatCommand;
+use boxoffice_ledger::command::{Role, SeatCommand};
 use boxoffice_ledger::ids::{EventId, Request, RequestId, TicketId, UserId};
 use boxoffice_ledger::model::tickets::{Claim, Direction, Scan, ScanReason, Scanned, TicketAction, TicketOutcome};
 use boxoffice_ledger::outcome::Rejection;
@@ -24,22 +24,22 @@ use crate::tickets::keys::from_keyboard_input;
 
 /// When a new day of an event begins at its venue, for daily entry. Concerts end after midnight.
 const DAY_BEGINS: jiff::civil::Time = jiff::civil::time(5, 0, 0, 0);
-/// How long a scan waits for the name on its ticket.
-const INITIALS_TIME: Duration = Duration::from_millis(300);
+/// How long a scan waits for the shard of an account.
+const ACCOUNT_TIME: Duration = Duration::from_millis(300);
 
 #[async_trait]
 impl Gates for Service {
     async fn set_gate(&self, write: WriteContext, event: EventId, gate: GateInput) -> BackendResult<Written<()>> {
-        self.own_event(write.cx, write.caller, event).await?;
+        self.event_to_manage(write.cx, write.caller, event).await?;
         let action = TicketAction::SetGate { gate: gate.name, users: gate.users, is_closed: gate.is_closed };
         self.staff_write(write, event, SeatCommand::Ticket { request: write.request, event, action }).await
     }
 
     async fn add_scanner(&self, write: WriteContext, event: EventId, gate: String) -> BackendResult<Written<(UserId, Timestamp)>> {
-        let doors_close = self.own_event(write.cx, write.caller, event).await?.doors().1;
+        let doors_close = self.event_to_manage(write.cx, write.caller, event).await?.doors().1;
         self.check_doors_not_closed(write.cx, doors_close).await?;
         let user = UserId(part_of(write, "scanner").request.id.0);
-        let action = TicketAction::AddScanner { gate, user };
+        let action = TicketAction::AddScanner { gate, user, creator: write.caller.user };
         let Written { revision, replayed, .. } =
             self.staff_write(write, event, SeatCommand::Ticket { request: write.request, event, action }).await?;
         Ok(Written { value: (user, doors_close), revision, replayed })
@@ -133,7 +133,7 @@ impl Gates for Service {
     }
 
     async fn scan_report(&self, cx: Context, caller: Caller, event: EventId, limit: usize, from: u32) -> BackendResult<Read<ScanReport>> {
-        self.own_event(cx, caller, event).await?;
+        self.event_to_manage(cx, caller, event).await?;
         let Read { value: sale, revision, age_ms } = self.frozen_sale(cx, event).await?;
         let (inside, admitted) = sale.attendance();
         let conflict_count = sale.conflict_count();
@@ -188,8 +188,8 @@ impl Service {
         Err(Failure::Rejected(Rejection::WrongState { detail: "the doors have closed".into() }, self.fresh(cx, CATALOG).await?.0))
     }
 
-    /// Returns the event if the caller may scan there. The organiser and operators may scan at every gate. Other accounts need a gate that
-    /// accepts them, which `lets` checks. Also returns the account to check at the gate; `None` for the organiser and operators.
+    /// Returns the event if the caller may scan there. Sellers and higher roles may scan at every gate. Other accounts need a gate that
+    /// accepts them, which `lets` checks. Also returns the account to check at the gate; `None` for those roles.
     async fn door_event(
         &self,
         cx: Context,
@@ -199,26 +199,36 @@ impl Service {
     ) -> BackendResult<(EventView, Option<UserId>)> {
         let view =
             self.find(cx, &self.replicas.catalog, |catalog| self.listing(catalog, event)).await?.ok_or(Failure::NotFound("event"))?.value;
-        if self.may_manage(caller, &view.event) {
+        if caller.role >= Role::Seller {
             return Ok((view, None));
         }
         // Another node may have just added the gate.
         for cx in [cx, linearizable(cx)] {
-            if self.ask_event(cx, event).gates(event).await?.value.iter().any(|gate| lets(gate, Some(caller.user))) {
+            let gates = self.ask_event(cx, event).gates(event).await?.value;
+            if gates.iter().any(|gate| lets(gate, Some(caller.user))) && !self.is_orphaned_link(cx, &gates, caller.user).await {
                 return Ok((view, Some(caller.user)));
             }
         }
         Err(Failure::NotFound("event"))
     }
 
+    /// Whether a scanner is a link whose creator has lost the role. The doors stay open if the creator's shard does not respond.
+    async fn is_orphaned_link(&self, cx: Context, gates: &[Gate], scanner: UserId) -> bool {
+        let Some(&(_, creator, at)) = gates.iter().flat_map(|gate| &gate.links).find(|link| link.0 == scanner) else { return false };
+        self.ask_user(in_a_hurry(cx), creator).demoted_since(creator, at).await.is_ok_and(|read| read.value)
+    }
+
     /// The initials of a user; none if their shard is slow, because people are waiting at the gate.
     async fn initials(&self, cx: Context, user: Option<UserId>) -> String {
         let Some(user) = user else { return String::new() };
-        let cx = Context { freshness: Freshness::Local, deadline: cx.deadline.min(Instant::now() + INITIALS_TIME), ..cx };
-        let found = self.ask_user(cx, user).people(vec![user]).await.ok().and_then(|mut people| people.value.pop());
+        let found = self.ask_user(in_a_hurry(cx), user).people(vec![user]).await.ok().and_then(|mut people| people.value.pop());
         let name = found.map(|contact| contact.name).unwrap_or_default();
         name.split_whitespace().filter_map(|word| word.chars().next()).take(3).flat_map(char::to_uppercase).collect()
     }
+}
+
+fn in_a_hurry(cx: Context) -> Context {
+    Context { freshness: Freshness::Local, deadline: cx.deadline.min(Instant::now() + ACCOUNT_TIME), ..cx }
 }
 
 /// A scan by a gate.

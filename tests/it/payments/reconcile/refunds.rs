@@ -16,7 +16,7 @@ async fn buyers_refund_by_the_policy_and_staff_refund_any_amount() {
     let refund = shop.buyer.post(&format!("/user/ticket/{ticket}/refund"), &json!({})).await.expect(201);
     assert_eq!((&refund["amount"]["amount"], &refund["tickets"]), (&json!(PRICE * 9 / 10), &json!([ticket])));
     let path = format!("/order/{order}/refund");
-    let _ = shop.buyer.post(&path, &json!({"amount": 100})).await.problem(404, "not_found");
+    let _ = shop.buyer.post(&path, &json!({"amount": 100})).await.problem(403, "forbidden");
     let stranger = shop.cluster.client(1, Role::Customer);
     let _ = stranger.post(&path, &json!({})).await.problem(404, "not_found");
     let _ = shop.coordinator.post(&path, &json!({"amount": 2 * PRICE})).await.problem(409, "wrong_state");

@@ -72,7 +72,7 @@ pub async fn resolve(
             None => None,
             Some(input) => {
                 let (name, city) = (input.name.as_deref().unwrap_or_default(), input.city.as_deref().unwrap_or_default());
-                let found = app.backend.find_venue(cx, write.caller, name, city).await?;
+                let found = app.backend.find_venue(cx, name, city).await?;
                 let found = found.filter(|venue| input.time_zone.as_ref() == Some(&venue.time_zone));
                 place.new_venue = found.is_none().then_some(input);
                 found

@@ -106,11 +106,15 @@ impl Transaction<'_> {
         Ok(())
     }
 
-    /// How long a new offer lasts. It ends with the sale, but leaves as much time to pay as any other hold.
+    /// How long a new offer lasts. It ends with the sale, but leaves as much time to pay as any other hold. Until most seats are paid
+    /// for, it lasts no longer than a hold: otherwise anyone could hold all seats, and release them to their own entries for a day.
     pub(crate) fn offer_time(&self) -> Millis {
         let (terms, left) = (&self.sale.terms, self.sale.waitlist.sales_end.map(|end| end.since(self.now.clock)));
         let usual = Millis(left.map_or(0, |left| left.0 / OFFER_PARTS)).clamp(OFFER_TIMES.0, OFFER_TIMES.1);
-        terms.offer_ttl.unwrap_or(usual).min(left.map_or(Millis(u64::MAX), |left| left.max(terms.hold_ttl)))
+        let totals = &self.sale.totals;
+        let is_mostly_sold = totals.sold > totals.held.saturating_add(totals.available);
+        let longest = if is_mostly_sold { left.map_or(Millis(u64::MAX), |left| left.max(terms.hold_ttl)) } else { terms.hold_ttl };
+        terms.offer_ttl.unwrap_or(usual).min(longest)
     }
 
     /// The best free seats for a party, or places of an area if no seats fit.
