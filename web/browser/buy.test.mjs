@@ -88,7 +88,7 @@ scenario("two people race for one seat: the keyboard user wins, and the other ke
   await sees(slow, "Pay €170.00");
 });
 
-scenario("a guest whose seats are taken while they type gets no others unasked, and can correct their address", async (device) => {
+scenario("a guest whose seats are taken while they type gets no others unasked, and can use another address", async (device) => {
   const event = await createEvent();
   const page = await device(PHONE);
   await page.goto(`/e/${event.id}/seats`);
@@ -102,12 +102,13 @@ scenario("a guest whose seats are taken while they type gets no others unasked, 
   await page.locator("dialog").waitFor({ state: "detached" });
   await button(page, "Take them").click();
   await page.click(CONTINUE);
-  await button(page, "Wrong address?").click();
+  await button(page, "Use another address").click();
   const email = newEmail();
   await page.fill("dialog [name=email]", email);
   await page.keyboard.press("Enter");
   await page.locator(".mail-to").getByText(email).waitFor();
-  await sees(page, "Pay €");
+  await button(page, "Pay €").click();
+  await sees(page, `on their way to ${email}`);
 });
 
 scenario("no failure of a payment loses the hold or the card's details", async (device) => {

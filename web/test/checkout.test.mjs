@@ -166,3 +166,12 @@ test("nothing is paid while the total of a choice of types is unknown", async ()
   );
   assert.deepEqual([calls[0].key, checkout.wanted, checkout.hold.total], [calls[1].key, null, euros(1)]);
 });
+
+test("the user changes only after their hold is released", async () => {
+  const { checkout, calls } = await holding(new ApiError("lost", { unknown: true }), {}, held());
+  await checkout.holdAs(assert.fail);
+  assert.equal(checkout.phase, "held");
+  await assert.rejects(checkout.holdAs(() => Promise.reject(problem(422, "validation_failed"))));
+  await checkout.holdAs(async () => {});
+  assert.deepEqual([checkout.phase, calls.length, calls[2].body.seats], ["held", 3, SEATS.seats]);
+});

@@ -84,11 +84,6 @@ export class Session {
     this.enter(await this.api.post("/user/guest", { email, name }, { attempts: 2 }));
   }
 
-  /** Corrects a guest's address. The tickets are sent to the new one. @param {string} email */
-  async correctEmail(email) {
-    this.enter(await this.api.post("/user/email", { email }));
-  }
-
   /** Opens a guest's session. @param {string} token from the link in an e-mail */
   async openGuest(token) {
     this.enter(await this.api.post("/user/guest/open", { token }));

@@ -1,6 +1,5 @@
 // The checkout: what is held and for how long, the way to pay, and one button. The card's form stays in place whatever happens to the hold.
 
-import { AddressDialog } from "./address.js";
 import { ApiError } from "../shared/api.js";
 import { Checkout, selectionPlace } from "../shared/sale/checkout.js";
 import { announcement, holdCountdown, money, refundText, startText, taxText, venueText } from "../shared/format.js";
@@ -9,7 +8,7 @@ import { colorsOf, Poster } from "../shared/poster.js";
 import { loginUrl, navigate } from "../shared/router.js";
 import { api, session, site, useEvent, useGet, useInterval, useNow, useTitle, useUser } from "../shared/shop.js";
 import { t } from "../shared/texts.js";
-import { announce, Failure, useAction } from "../shared/ui.js";
+import { announce, Dialog, Failure, Field, Form, useAction } from "../shared/ui.js";
 import { html, useEffect, useLayoutEffect, useMemo, useRef, useState } from "../vendor/preact.js";
 import { StripeCard, TestCards } from "./buy/methods.js";
 import { Message, placesText, rowsOf, useRedraw } from "../shared/sale/parts.js";
@@ -143,7 +142,7 @@ function useBank(checkout) {
 function Payment({ event, hold, checkout, provider }) {
   const [method, setMethod] = useState(/** @type {{getToken: import("./buy/methods.js").GetToken} | null} */ (null));
   const { isBusy, error, run } = useAction();
-  const [isCorrecting, setIsCorrecting] = useState(false);
+  const [asksAddress, setAsksAddress] = useState(false);
   const bank = useBank(checkout);
   const user = useUser();
   const isFree = hold.total.amount === 0;
@@ -169,7 +168,7 @@ function Payment({ event, hold, checkout, provider }) {
     ${!checkout.ended && html`<${TicketTypes} event=${event} hold=${hold} checkout=${checkout} isPaying=${isBusy} />`}
     <p class="mail-to">
       <span class="soft">${t("pay-mail")}</span> <b>${user?.email}</b>${" "}
-      ${user?.role === "guest" && html`<button type="button" class="link" onClick=${() => setIsCorrecting(true)}>${t("wrong-address")}</button>`}
+      ${user?.role === "guest" && html`<button type="button" class="link" onClick=${() => setAsksAddress(true)}>${t("other-address")}</button>`}
     </p>
     <div hidden=${isFree}>
       ${payable.current.amount > 0 && name === "stripe" &&
@@ -193,7 +192,24 @@ function Payment({ event, hold, checkout, provider }) {
       ${t(hold.seats.length > 0 ? "release" : "release-tickets")}
     </button>`}
   </form>
-  ${isCorrecting && html`<${AddressDialog} close=${() => setIsCorrecting(false)} />`}`;
+  ${asksAddress && html`<${OtherAddress} checkout=${checkout} close=${() => setAsksAddress(false)} />`}`;
+}
+
+/** A guest's address never changes, so another address means another guest. @param {{checkout: Checkout, close: () => void}} props */
+function OtherAddress({ checkout, close }) {
+  const [{ email = "", name = "" } = {}] = useState(session.user ?? undefined);
+  const dialog = (/** @type {unknown} */ content) => html`<${Dialog} title=${t("other-address")} close=${close}>${content}<//>`;
+  // Another guest could not hold the seats with this pass.
+  if (checkout.pass()) return dialog(html`<p>${t("other-address-queue", { email })}</p><p>${t("wrong-address-text")}</p>`);
+  const send = async (/** @type {Record<string, string>} */ typed) => {
+    if (typed.email.toLowerCase() !== email.toLowerCase()) await checkout.holdAs(() => session.asGuest(typed.email, typed.name.trim()));
+    close();
+  };
+  return dialog(html`<${Form} submit=${t("send-tickets-here")} send=${send}>
+    <${Field} label=${t("details-email")} name="email" type="email" maxlength="254" autocomplete="email" defaultValue=${email} />
+    <${Field} label=${t("field-name")} name="name" maxlength="120" autocomplete="name" defaultValue=${name} />
+    <p class="hint">${t("other-address-text", { email })}</p>
+  <//>`);
 }
 
 /** @param {{event: FullEvent, isFree: boolean}} props */

@@ -233,6 +233,20 @@ export class Checkout {
     this.drop(null);
   }
 
+  /**
+   * Releases the hold, and holds its seats again for another user. If `changeUser` fails, the buyer can still hold them again.
+   * @param {() => Promise<void>} changeUser not called if the hold cannot be released, or turns out to be paid
+   */
+  async holdAs(changeUser) {
+    const hold = this.hold ?? this.ended;
+    await this.release();
+    if (this.phase !== "choosing") return;
+    this.ended = hold;
+    this.changed();
+    await changeUser();
+    await this.holdAgain();
+  }
+
   /** Pays the hold. @param {string} [method] a token of the payment provider; a free hold needs none */
   async pay(method) {
     const { hold } = this;

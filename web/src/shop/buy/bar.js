@@ -119,8 +119,8 @@ function Details({ sale: { selection, checkout }, hasCode, send, close }) {
   const submit = async () => {
     if (isOnlyCode) return close();
     const address = typed.email.trim();
-    if (!session.user) await session.asGuest(address, typed.name.trim());
-    else if (isGuest && address.toLowerCase() !== session.user.email.toLowerCase()) await session.correctEmail(address);
+    const isOther = isGuest && address.toLowerCase() !== session.user?.email.toLowerCase();
+    if (!session.user || isOther) await session.asGuest(address, typed.name.trim());
     // Seats were taken while the dialog covered the page, which says so and offers others.
     if (selection.quantity() < chosen) return close();
     const refused = await send();

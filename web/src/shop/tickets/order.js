@@ -1,6 +1,5 @@
 // What the user sees after paying, or on their return from the bank.
 
-import { AddressDialog } from "../address.js";
 import { ApiError } from "../../shared/api.js";
 import { longDate, money, startText } from "../../shared/format.js";
 import { colorsOf, Poster } from "../../shared/poster.js";
@@ -74,7 +73,7 @@ function Going({ order, tickets }) {
       </p>
       ${order && order.total.amount > 0 && html`<${Paid} order=${order} />`}
       ${role === "guest" && html`<p><button type="button" class="link" onClick=${() => setOpen("account")}>${t("offer-account")}</button></p>`}
-      ${open === "address" && html`<${AddressDialog} close=${close} />`}
+      ${open === "address" && html`<${Dialog} title=${t("wrong-address")} close=${close}><p>${t("wrong-address-text")}</p><//>`}
       ${open === "account" && html`<${Dialog} title=${t("offer-account")} close=${close}><${AccountOffer} why=${t("why-account")} /><//>`}
     </div>`;
 }

@@ -44,6 +44,7 @@ days-hours = { $days } Tage { $hours } Std.
 date-unknown = Neuer Termin folgt
 tax-included = Enthält { $amount } Steuer ({ $percent } %)
 wrong-address = Falsche Adresse?
+wrong-address-text = Auch wenn die E-Mail dich nicht erreicht, gelten deine Tickets. Sie bleiben in diesem Browser, melde dich also nicht ab. Die Kasse kann sie auch unter deinem Namen finden und ausdrucken.
 send-tickets-here = Tickets hierhin schicken
 field-email = E-Mail
 field-name = Name

@@ -44,6 +44,7 @@ days-hours = { $days } days { $hours } h
 date-unknown = New date to be announced
 tax-included = Includes { $amount } tax ({ $percent }%)
 wrong-address = Wrong address?
+wrong-address-text = If the e-mail does not reach you, your tickets still work. They stay in this browser, so do not log out. The box office can also find them by your name and print them.
 send-tickets-here = Send my tickets here
 field-email = E-mail
 field-name = Name
