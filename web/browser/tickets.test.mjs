@@ -39,7 +39,14 @@ for (const [name, options] of Object.entries({ phone: PHONE, desktop: { ...DESKT
     await heading(page, "You’re offline");
     await press(page, "Show my tickets");
     await press(page, "Log out and remove the tickets from this device");
+    await page.getByText("You are still logged in").waitFor();
+    await page.reload();
+    await heading(page, "Midnight Radio");
+    await page.context().unrouteAll();
+    await page.context().setOffline(false);
+    await press(page, "Log out and remove the tickets from this device");
     await page.getByText("Log in to see them").waitFor();
+    assert.equal(await page.evaluate(async () => (await fetch("/session/refresh", { method: "POST" })).status), 401);
     assert.deepEqual(await page.evaluate(() => Object.keys(localStorage)), []);
   });
 }

@@ -61,13 +61,22 @@ test("without a quorum the user stays logged in, and is not asked to log in", as
 test("tickets and holds leave the device with their owner", async () => {
   const ended = scripted([401, {}]);
   await ended.session.restore();
-  const unreachable = scripted([500, {}]);
-  await unreachable.session.logOut();
-  for (const { store, session } of [ended, unreachable])
-    assert.deepEqual([Object.keys(store), session.user], [["boxoffice.language"], null]);
+  const left = scripted([200, {}]);
+  await left.session.logOut();
+  for (const { store, session } of [ended, left]) assert.deepEqual([Object.keys(store), session.user], [["boxoffice.language"], null]);
   const other = scripted(sessionOf(BEN));
   await other.session.logIn("ben@example.com", "secret");
   assert.deepEqual(Object.keys(other.store).sort(), ["boxoffice.language", "boxoffice.user"]);
+});
+
+test("a logout counts only if the server says that the session is over", async () => {
+  const { session, api, store } = scripted([503, {}], [503, {}], [503, {}], [401, {}], [401, {}]);
+  api.sleep = async () => {};
+  await assert.rejects(session.logOut(), /still logged in/);
+  await assert.rejects(session.logOutEverywhere(), /still logged in/);
+  assert.deepEqual(new Session(new Api(), store).user, ADA);
+  await session.logOut();
+  assert.equal(session.user, null);
 });
 
 test("a late refresh does not undo a logout", async () => {

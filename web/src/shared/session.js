@@ -2,6 +2,7 @@
 // a new one.
 
 import { ApiError, newKey } from "./api.js";
+import { t } from "./texts.js";
 
 /** @import { Schema } from "../types.js" */
 
@@ -122,15 +123,20 @@ export class Session {
     await this.logIn(email, password);
   }
 
-  /** Logs out on this device, also if the server is unreachable. */
+  /** Logs out on this device. Only the server can end the session's cookies, so the user stays logged in if this fails. */
   async logOut() {
-    await this.api.request("DELETE", "/session", { attempts: 2 }).catch(() => {});
+    await this.api.request("DELETE", "/session", { attempts: 2 }).catch((cause) => {
+      // Without a user, a refresh has found that the session is over.
+      if (this.user) throw new Error(t("log-out-failed"), { cause });
+    });
     this.leave();
   }
 
   /** Ends all sessions of the account, including this one. */
   async logOutEverywhere() {
-    await this.api.request("DELETE", "/session?all=true", { key: newKey() });
+    await this.api.request("DELETE", "/session?all=true", { key: newKey() }).catch((cause) => {
+      throw new Error(t(this.user ? "log-out-failed" : "log-out-others-failed"), { cause });
+    });
     this.leave();
   }
 

@@ -25,11 +25,14 @@ export default function Account({ fragment }) {
 /** @param {{user: Schema<"Account"> | null}} props */
 function Settings({ user }) {
   const [isErased, setErased] = useState(false);
+  const [here, everywhere] = [useAction(), useAction()];
   useTitle(t("your-account"));
   if (isErased)
     return html`<${FormPage} title=${t("erased")} lead=${t("erased-text")}><a class="button" href="/">${t("all-events")}</a><//>`;
   if (!user || user.role === "guest") {
-    return html`<${FormPage} title=${t("your-account")} lead=${t("log-in-first")}><a class="button" href=${loginUrl()}>${t("log-in")}</a><//>`;
+    return html`<${FormPage} title=${t("your-account")} lead=${t("log-in-first")}>
+      <${Failure} error=${everywhere.error} /><a class="button" href=${loginUrl()}>${t("log-in")}</a>
+    <//>`;
   }
   const changePassword = async (/** @type {Values} */ { current, password }) => (
     await session.changePassword(current, password),
@@ -46,11 +49,12 @@ function Settings({ user }) {
     announce(t("erased"));
     document.getElementById("main")?.focus();
   };
-  const logOut = async () => (await session.logOut(), navigate("/"));
+  const logOut = () => here.run(async () => (await session.logOut(), navigate("/")));
   return html`<div class="page account">
     <div class="account-head">
       <div><h1>${user.name || t("your-account")}</h1><p class="soft">${user.email}</p></div>
-      <button type="button" class="button" onClick=${logOut}>${t("log-out")}</button>
+      <button type="button" class="button" aria-disabled=${here.isBusy} onClick=${logOut}>${t("log-out")}</button>
+      <${Failure} error=${here.error} />
     </div>
     <${Setting} name="name">
       <${Form} outline submit=${t("change-name")} send=${rename}><${NameField} defaultValue=${user.name} /><//>
@@ -61,7 +65,7 @@ function Settings({ user }) {
     <${Setting} name="password">
       <${Form} outline submit=${t("change-password")} send=${changePassword}><${CurrentPasswordField} /><${NewPasswordField} /><//>
     <//>
-    <${Setting} name="devices"><${Devices} /><//>
+    <${Setting} name="devices"><${Devices} action=${everywhere} /><//>
     <${Setting} name="export"><${Export} /><//>
     <${Setting} name="erase"><${Erase} send=${erase} /><//>
   </div>`;
@@ -96,10 +100,10 @@ function deviceName(agent) {
   return browser ? [browser, system].filter(Boolean).join(", ") : agent || t("unknown-device");
 }
 
-function Devices() {
+/** @param {{action: ReturnType<typeof useAction>}} props its error must stay on the page if the session ends */
+function Devices({ action: { error, run } }) {
   /** @type {ReturnType<typeof useGet<List<Schema<"SessionEntry">>>>} */
   const sessions = useGet("/session");
-  const { error, run } = useAction();
   const end = (/** @type {string} */ id) => run(async () => (await api.request("DELETE", `/session/${id}`), sessions.reload()));
   const endAll = () => run(async () => (await session.logOutEverywhere(), navigate("/")));
   const line = (/** @type {Schema<"SessionEntry">} */ { id, user_agent: agent, address, last_used_at: used, current }) =>

@@ -5,7 +5,7 @@ import { Poster } from "../shared/poster.js";
 import { loginUrl, mailedToken } from "../shared/router.js";
 import { api, session, useTitle, useUser } from "../shared/shop.js";
 import { t } from "../shared/texts.js";
-import { Failure, Lazy } from "../shared/ui.js";
+import { Failure, Lazy, useAction } from "../shared/ui.js";
 import { html, useState } from "../vendor/preact.js";
 import { useTickets } from "./tickets/load.js";
 import { byEvent, isOwned } from "./tickets/wallet.js";
@@ -68,7 +68,7 @@ function Own({ user, offer, params, query }) {
         <${order ? "h2" : "h1"}>${title}<//>
         <${Status} wallet=${wallet} />
         ${isEmpty && html`<${GuestHint} />`}
-        ${user.role === "guest" && html`<p><button type="button" class="link" onClick=${() => session.logOut()}>${t("remove-from-device")}</button></p>`}
+        ${user.role === "guest" && html`<${LogOut} />`}
       </div>
       ${(user.role !== "guest" || offer) && html`<${Lazy} load=${() => import("./tickets/inbox.js")} name="Inbox" user=${user} token=${offer} wallet=${wallet} />`}
       ${coming.map((group, index) => html`<${EventTickets} key=${group.event.id} group=${group} isNext=${index === 0 && !order} />`)}
@@ -77,6 +77,13 @@ function Own({ user, offer, params, query }) {
     </div>
     ${isEmpty && html`<${Lazy} load=${() => import("../shared/cards.js")} name="LoadedRow" row="weekend" />`}
   `;
+}
+
+function LogOut() {
+  const { isBusy, error, run } = useAction();
+  const logOut = () => run(() => session.logOut());
+  return html`<p><button type="button" class="link" aria-disabled=${isBusy} onClick=${logOut}>${t("remove-from-device")}</button></p>
+    <${Failure} error=${error} />`;
 }
 
 /** @param {{wallet: Wallet}} props */

@@ -19,6 +19,9 @@ import { placeOf, printTickets } from "./print.js";
 const TICKETS_MAX = 50;
 const QUIET = { isQuiet: true };
 
+/** Whether an error says that a hold has ended. @param {unknown} error */
+const isGone = (error) => error instanceof ApiError && ([404, 410].includes(error.status) || error.code === "hold_ended");
+
 /** A heading that takes the focus, because the button that led here is gone. @param {{children?: unknown}} props */
 function Step({ children }) {
   const node = useRef(/** @type {HTMLElement | null} */ (null));
@@ -40,7 +43,7 @@ function useHold(event) {
     if (!id) return setHold(null);
     read(`/event/${event}/hold/${id}`).then(
       (hold) => setHold(hold.state === "active" ? hold : null),
-      (error) => (error instanceof ApiError && [404, 410].includes(error.status) ? setHold(null) : setState({ error })),
+      (error) => (isGone(error) ? setHold(null) : setState({ error })),
     );
   };
   useLayoutEffect(resume, [key]);
@@ -55,12 +58,12 @@ export function BoxOffice({ event }) {
   // Seats that were not paid go back on sale when the seller leaves.
   const open = useRef(hold);
   open.current = hold;
-  const release = () => open.current && write("DELETE", `/event/${event.id}/hold/${open.current.id}`, undefined, QUIET).catch(() => {});
-  useLayoutEffect(() => () => void (release() && setHold(null)), []);
+  const release = () => open.current && write("DELETE", `/event/${event.id}/hold/${open.current.id}`, undefined, QUIET);
+  useLayoutEffect(() => () => void (release()?.catch(() => {}) && setHold(null)), []);
   if (!sale) return html`<${Failure} error=${error} retry=${load} />`;
   if (hold === undefined) return html`<${Failure} error=${holdError} retry=${resume} />`;
   const paid = (/** @type {Sold} */ result) => (setHold(null), setSold(result), sale.selection.clear());
-  const cancel = async () => (await release(), setHold(null));
+  const cancel = async () => (await release()?.catch((failure) => isGone(failure) || Promise.reject(failure)), setHold(null));
   let side = html`<${Choice} sale=${sale} held=${setHold} />`;
   if (hold) side = html`<${Payment} event=${event} hold=${hold} setHold=${setHold} paid=${paid} cancel=${cancel} />`;
   else if (sold) side = html`<${Receipt} event=${event} sold=${sold} next=${() => setSold(null)} />`;
