@@ -201,11 +201,11 @@ scenario("an event without seats has steppers, and a code makes its tickets free
 });
 
 scenario("when the last seats go, the waiting list takes the place of the offers", async (device) => {
-  const [event, fan, other] = await Promise.all([createEvent({ plan: hall(2, 2) }), createPerson(), createPerson({ isGuest: true })]);
+  const [event, fan, other] = await Promise.all([createEvent({ plan: hall(3, 2) }), createPerson(), createPerson({ isGuest: true })]);
   const page = await device(DESKTOP);
   await logIn(page, fan, `/e/${event.id}/seats`);
   await page.click(".offers .offer");
-  const order = await buy(other, event, [0, 1, 2, 3]);
+  const order = await buy(other, event, [0, 1, 2, 3, 4, 5]);
   await sees(page, "Row 1, seats 1 and 2 were just taken.");
   await button(page, "Join the waiting list").click();
   await page.fill("dialog [name=password]", PASSWORD);
@@ -221,7 +221,8 @@ scenario("when the last seats go, the waiting list takes the place of the offers
   await sees(page, "you go to the end of the list");
   await assertAccessible(page);
 
-  await asStaff("POST", `/order/${order.id}/refund`, {});
+  // Offers are long only while most seats are sold.
+  await asStaff("POST", `/order/${order.id}/refund`, { tickets: order.tickets.slice(0, 2) });
   const { offer } = await eventually("the offer", async () => {
     const entry = await call("GET", `/event/${event.id}/waitlist`, fan);
     return entry.offer && entry;

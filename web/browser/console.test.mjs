@@ -246,6 +246,9 @@ scenario("an evening: a wrong price is corrected, and added places go to the wai
   await see(page, "Offered until");
   await assertAccessible(page);
   assert.equal((await call("GET", `/event/${club.id}/waitlist`, fan)).offer.total.amount, 5000);
+  await press(page, "Remove");
+  await page.locator("dialog .button").click();
+  await see(page, "Nobody is waiting.");
 });
 
 scenario("an evening: a cash sale and a refund; report, CSV and the provider agree", async (device) => {

@@ -183,7 +183,8 @@ export class Api {
       const isUnknown = method !== "GET" && (status === 0 || (status >= 500 && status !== 503));
       const isTemporary = again && code !== "payments_unavailable";
       const pause = backoff(attempt, response?.headers.get("retry-after") ?? null);
-      if (isTemporary && !hasNoNetwork && attempt + 1 < (options.attempts ?? this.attempts) && this.clock() + pause < deadline) {
+      const mayRetry = isTemporary && !hasNoNetwork && code !== "too_many_declines";
+      if (mayRetry && attempt + 1 < (options.attempts ?? this.attempts) && this.clock() + pause < deadline) {
         wasUnknown ||= isUnknown;
         options.onRetry?.();
         await this.sleep(pause);

@@ -166,7 +166,7 @@ export function refundText({ who, until, until_hours_before: hours, keep_bps: sh
     fixed.amount > 0 && t("refunds-fixed", { amount: money(fixed) }),
   ];
   const kept = listOf(fees.filter((fee) => fee !== false));
-  const relative = hours === undefined ? "none" : t("refunds-before", { hours });
+  const relative = t("refunds-before", { hours: hours ?? 0 });
   return t(kept ? "refunds-part" : "refunds-full", { until: until && !isDistant(until) ? shortDate(until, zone, now) : relative, kept });
 }
 

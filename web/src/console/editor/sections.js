@@ -79,7 +79,7 @@ function Types({ binding: { form, field, set }, fixed }) {
       ${field(`types/${at}/value`, "c-type-value", { ...DECIMAL, unit: type.unit === "percent" ? "%" : form.currency })}
       ${field(`types/${at}/most`, "c-type-most", WHOLE)}
       ${field(`types/${at}/note`, "c-type-note", { wide: true, placeholder: t("c-type-note-example") })}
-      ${field(`types/${at}/accompanied`, "c-type-accompanied", { type: "checkbox" })}
+      ${field(`types/${at}/accompanied`, "c-type-accompanied", { type: "checkbox", hint: t("c-type-accompanied-text") })}
       ${
         at < fixed
           ? field(`types/${at}/active`, "c-type-active", { type: "checkbox" })
@@ -121,7 +121,8 @@ export function Terms({ binding, fixedTypes = 0, hasOpened = false }) {
         ${!hasOpened && field("sale/opening", "c-opening", { options: optionsOf("opening", ["now", "at", "hand"]) })}
         ${!hasOpened && sale.opening === "at" && field("sale/opens", "c-opens", TIME)}
         ${field("sale/ends", "c-ends", { ...TIME, hint: t("c-ends-text") })}
-        ${field("sale/limit", "c-limit", { ...WHOLE, hint: t("c-empty-unlimited") })} ${field("sale/minutes", "c-minutes", WHOLE)}
+        ${field("sale/minutes", "c-minutes", WHOLE)}
+        ${field("sale/limit", "c-limit", { ...WHOLE, hint: `${t("c-limit-text")} ${t("c-empty-unlimited")}`, wide: true })}
         ${field("sale/offer", "c-offer-minutes", { ...WHOLE, placeholder: t("c-automatic"), hint: t("c-offer-text"), wide: true })}
         ${field("sale/orphans", "c-orphans", { type: "checkbox" })}
       </div>
@@ -131,7 +132,7 @@ export function Terms({ binding, fixedTypes = 0, hasOpened = false }) {
         ${field("refunds/who", "c-who", { options: optionsOf("who", ["staff", "buyer", "nobody"]), hint: t("c-who-hint") })}
         ${
           refunds.who === "buyer" && [
-            field("refunds/hours", "c-refund-hours", { ...WHOLE, hint: t("c-ends-text") }),
+            field("refunds/hours", "c-refund-hours", { ...WHOLE, hint: t("c-refund-hours-text") }),
             field("refunds/percent", "c-keep-share", { ...DECIMAL, unit: "%" }),
             field("refunds/fixed", "c-keep-fixed", { ...DECIMAL, unit: form.currency }),
           ]

@@ -14,7 +14,13 @@ const LIMITS = /** @type {const} */ (["tickets_max", "uses_max", "per_user_max"]
 
 /** @param {Partial<Schema<"Promo">>} promo @param {string} currency @param {string} zone */
 const limitFields = (promo, currency, zone) => [
-  ...LIMITS.map((name) => ({ name, label: t(`c-code-${name}`), inputmode: "numeric", defaultValue: unscaled(promo[name]) })),
+  ...LIMITS.map((name) => ({
+    name,
+    label: t(`c-code-${name}`),
+    inputmode: "numeric",
+    defaultValue: unscaled(promo[name]),
+    ...(name === "per_user_max" && { hint: t("c-code-per_user_max-text"), wide: true }),
+  })),
   { name: "budget", label: t("c-code-budget"), unit: currency, defaultValue: unscaled(promo.budget?.amount, decimalsOf(currency)) },
   { name: "from", label: t("c-code-from"), type: "datetime-local", defaultValue: localOf(promo.from, zone) },
   { name: "until", label: t("c-code-until"), type: "datetime-local", defaultValue: localOf(promo.until, zone) },

@@ -109,10 +109,14 @@ function Waiting({ event, waiting }) {
     until
       ? html`<span class="good">${t("c-offered", { date: shortDate(until, event.time_zone) })}</span>`
       : t("c-position", { position: position ?? 0 }),
+    html`<${Ask} key=${buyer.id} look="link" label=${t("c-remove")} title=${t("c-remove-waiting")}
+      send=${() => write("DELETE", `/event/${event.id}/waitlist/entry/${buyer.id}`)}>
+      <p>${t("c-remove-waiting-text", { name: buyer.email || t("c-no-name") })}</p>
+    <//>`,
   ]);
-  const head = [t("field-name"), t("field-email"), t("nav-tickets"), t("c-state")];
+  const head = [t("field-name"), t("field-email"), t("nav-tickets"), t("c-state"), ""];
   return html`<${Section} title=${t("c-waiting")} text=${t("c-waiting-text", { waiting })}>
-    ${rows.length > 0 && html`<${Table} label=${t("c-waiting")} main=${0} head=${head} rows=${rows} />`}
+    ${rows.length > 0 && html`<${Table} label=${t("c-waiting")} main=${0} head=${head} right=${[4]} rows=${rows} />`}
     <${ListEnd} list=${list} empty=${t("c-nobody-waits")} />
   <//>`;
 }

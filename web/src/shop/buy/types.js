@@ -9,12 +9,23 @@ import { html, useState } from "../../vendor/preact.js";
 /** @import { FullEvent, Schema } from "../../types.js" */
 /** @import { Checkout, Hold, Types } from "../../shared/sale/checkout.js" */
 
-/** The ledger checks the same, but explains it only in English. @param {Schema<"TicketType">[]} types @param {Types} names */
-function brokenCondition(types, names) {
+/**
+ * The ledger checks the same, but explains it only in English.
+ * @param {Schema<"TicketType">[]} types @param {Types} names @param {Hold} hold
+ */
+function brokenCondition(types, names, { tickets = [] }) {
   const chosen = names.map((name) => types.find((type) => type.name === name));
   const tooMany = types.find((type) => chosen.filter((one) => one === type).length > (type.per_order_max ?? Infinity));
   if (tooMany) return t("types-too-many", { name: tooMany.name, most: tooMany.per_order_max ?? 0 });
-  return chosen.every((type) => type?.accompanied) ? t("types-alone", { name: names[0] ?? "" }) : "";
+  const priced = tickets.map(({ full_price: full }, at) => {
+    const type = chosen[at];
+    return { type, full: full.amount, price: (type ? typePrice(type, full) : full).amount };
+  });
+  // A ticket that is free by its type is no company.
+  const company = priced.filter(({ type, full, price }) => !type?.accompanied && (price > 0 || full === 0));
+  const best = Math.max(...company.map(({ full }) => full));
+  const alone = priced.find(({ type, full, price }) => type?.accompanied && full - price > best)?.type;
+  return alone ? t(company.length > 0 ? "types-cheap-company" : "types-alone", { name: alone.name }) : "";
 }
 
 /** In the order of the hold's tickets. @param {Hold} hold */
@@ -38,7 +49,7 @@ export function TicketTypes({ event: { ticket_types: types = [] }, hold, checkou
   const field = (/** @type {NonNullable<Hold["tickets"]>[number]} */ ticket, /** @type {number} */ at) => {
     const onChange = (/** @type {Event & {currentTarget: HTMLSelectElement}} */ { currentTarget }) => {
       const next = names.with(at, currentTarget.value || null);
-      const broken = brokenCondition(types, next);
+      const broken = brokenCondition(types, next, hold);
       setLast({ at, broken });
       if (!broken) checkout.setTypes(next);
     };

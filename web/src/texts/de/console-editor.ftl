@@ -114,6 +114,7 @@ c-type-most = Max. pro Kauf
 c-type-note = Hinweis für den Einlass
 c-type-note-example = Etwa „Ausweis prüfen“
 c-type-accompanied = Nur zusammen mit einem anderen Ticket
+c-type-accompanied-text = Die Ermäßigung darf nicht höher sein als dessen Normalpreis.
 c-type-active = Im Shop wählbar
 c-fold-tax = Steuer
 c-no-tax = Es wird keine Steuer ausgewiesen.
@@ -137,16 +138,17 @@ c-sale-limit = { $limit ->
     [0] Kein Limit
     [one] 1 Ticket
    *[other] Bis zu { $limit } Tickets
-} pro Person.
+} pro Konto oder Gast.
 c-opens = Beginnt am
 c-ends = Der Online-Verkauf endet
 c-ends-text = Wenn leer, zum Beginn der Veranstaltung.
-c-limit = Tickets pro Person
+c-limit = Tickets pro Konto oder Gast
+c-limit-text = Das Limit gilt für ein Konto oder eine Gastsitzung. Davon kann man beliebig viele anlegen, auch mit demselben Postfach. Eine Karte bezahlt höchstens das Doppelte des Limits. Nur mit einer Warteschlange gilt es auch pro Person.
 c-empty-unlimited = Ein leeres Feld bedeutet kein Limit.
 c-minutes = Minuten zum Bezahlen
 c-offer-minutes = Minuten zum Bezahlen eines Angebots der Warteliste
 c-automatic = Automatisch
-c-offer-text = Wenn leer: ein Zwölftel der restlichen Verkaufszeit, von 30 Minuten bis 24 Stunden. Ein Tag hat 1.440 Minuten.
+c-offer-text = Gilt, sobald mehr als die Hälfte der Plätze verkauft ist. Bis dahin hält ein Angebot so lange wie jede Reservierung. Wenn leer: ein Zwölftel der restlichen Verkaufszeit, von 30 Minuten bis 24 Stunden. Ein Tag hat 1.440 Minuten.
 c-invalid-offer = Gib 2 bis 10080 Minuten (7 Tage) ein, oder lass das Feld leer.
 c-orphans = Es dürfen keine einzelnen Plätze zwischen anderen frei bleiben
 c-fold-refunds = Erstattungen
@@ -156,9 +158,10 @@ c-who-staff = Nur das Team
 c-who-buyer = Käufer selbst
 c-who-nobody = Keine Erstattungen
 c-who-staff-text = Käufer bitten dich um eine Erstattung.
-c-who-buyer-text = Käufer können ihre Tickets selbst zurückgeben.
+c-who-buyer-text = Tickets lassen sich selbst zurückgeben, längstens bis zum Einlass.
 c-who-nobody-text = Keine Erstattungen, außer du sagst ab.
 c-refund-hours = Frist, in Stunden vor Beginn
+c-refund-hours-text = Wenn leer, und spätestens, zu Beginn des Einlasses.
 c-keep-share = Du behältst
 c-keep-fixed = Und pro Ticket
 c-fold-entry = Einlass

@@ -98,6 +98,8 @@ c-waiting-text = { $waiting ->
 c-nobody-waits = Niemand wartet.
 c-offered = Angeboten bis { $date }
 c-position = Nummer { $position }
+c-remove-waiting = Von der Warteliste entfernen
+c-remove-waiting-text = { $name } verliert den Platz auf der Liste. Angebotene Tickets gehen an die Nächsten oder zurück in den Verkauf.
 
 ## Orders
 
@@ -215,7 +217,8 @@ c-gives = Gibt
 c-code-gives-nothing = Gib einen Rabatt ein, oder wähle Plätze zum Freischalten.
 c-code-tickets_max = Max. Tickets
 c-code-uses_max = Max. Bestellungen
-c-code-per_user_max = Max. Bestellungen pro Person
+c-code-per_user_max = Max. Bestellungen pro Konto oder Gast
+c-code-per_user_max-text = Das Limit gilt für ein Konto oder eine Gastsitzung. Davon kann man beliebig viele anlegen, auch mit demselben Postfach. Verlässlich sind nur die Gesamtlimits des Codes.
 c-code-budget = Max. Rabatt insgesamt
 c-code-from = Gültig ab
 c-code-until = Gültig bis
@@ -246,14 +249,14 @@ c-refused = Abgewiesen
 c-connect = Handy verbinden
 c-reopen-gate = Wieder öffnen
 c-close-gate = Eingang schließen
-c-close-gate-text = Alle Handys an „{ $gate }“ hören auf zu funktionieren. Lass sie vorher ihre Offline-Scans hochladen.
+c-close-gate-text = Alle Handys an „{ $gate }“ hören auf zu funktionieren. Lass die Handys, denen du vertraust, vorher ihre Offline-Scans hochladen. Spätere Uploads erscheinen nur als Konflikte, und diese Tickets gelten weiter.
 c-gate-closed = geschlossen
-c-access-text = Diesen Code mit der Handykamera scannen, ein Konto ist nicht nötig. Wer ihn hat, kann einlassen und Namen sehen, bis du den Eingang schließt.
+c-access-text = Diesen Code mit der Handykamera scannen, ein Konto ist nicht nötig. Wer ihn hat, kann einlassen und Namen sehen, bis du den Eingang schließt oder deine Rolle verlierst.
 c-access-code = QR-Code für das Handy am Einlass
 c-access-link = Oder sende diesen Link
 c-needs-https = Handys erlauben die Kamera nur auf Seiten mit HTTPS. Öffne die Konsole unter deiner öffentlichen HTTPS-Adresse, um einen Code dafür zu bekommen.
 c-conflicts = Konflikte
-c-conflicts-text = Diese Scans wurden offline angenommen. Online wären sie abgewiesen worden.
+c-conflicts-text = Diese Scans wurden offline angenommen. Sie zählen nicht und haben kein Ticket verändert.
 c-show-order = Bestellung zeigen
 c-conflict-bad_code = Kein gültiger Code
 c-conflict-wrong_event = Für eine andere Veranstaltung
@@ -264,7 +267,8 @@ c-conflict-outside_doors = Außerhalb der Einlasszeit
 c-conflict-already_used = Schon benutzt
 c-conflict-no_reentry = Kein Wiedereinlass
 c-conflict-not_inside = War nicht drinnen
-c-conflict-gate_removed = Der Eingang war geschlossen
+c-conflict-gate_removed = Nach dem Schließen des Eingangs hochgeladen
+c-conflict-future_time = Zeitpunkt liegt in der Zukunft
 
 ## Settings
 

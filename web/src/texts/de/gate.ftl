@@ -119,4 +119,4 @@ gate-no-scans = Noch keine Scans.
 gate-went-in = Einlass { $time }
 gate-went-out = Auslass { $time }
 gate-not-uploaded = Noch nicht hochgeladen
-gate-conflict = Dieser Scan hätte abgelehnt werden müssen. Der Veranstalter sieht den Grund.
+gate-conflict = Dieser Scan wurde nicht gezählt. Der Veranstalter sieht den Grund.

@@ -67,7 +67,7 @@ refunds-staff = Erstattungen gibt es beim Veranstalter. Bei einer Absage bekomms
 refunds-nobody = Keine Erstattung, außer bei einer Absage.
 refunds-over = Die Frist für Erstattungen ist vorbei. Bei einer Absage bekommst du dein Geld zurück.
 refunds-before = { $hours ->
-    [0] Beginn
+    [0] zum Einlass
     [one] 1 Stunde vor Beginn
    *[other] { $hours } Stunden vor Beginn
 }
@@ -77,14 +77,8 @@ reentry-times = { $times ->
     [one] Ein Ticket gilt für einen Eintritt.
    *[other] Ein Ticket gilt für { $times } Eintritte.
 }
-refunds-full = { $until ->
-    [none] Volle Erstattung, wenn du nicht kommen kannst.
-   *[other] Volle Erstattung bis { $until }.
-}
-refunds-part = { $until ->
-    [none] Erstattung, wenn du nicht kommen kannst. Wir behalten { $kept } ein.
-   *[other] Erstattung bis { $until }. Wir behalten { $kept } ein.
-}
+refunds-full = Volle Erstattung bis { $until }.
+refunds-part = Erstattung bis { $until }. Wir behalten { $kept } ein.
 refunds-share = { $percent } % des Preises
 refunds-fixed = { $amount } pro Ticket
 

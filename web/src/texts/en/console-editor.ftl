@@ -114,6 +114,7 @@ c-type-most = Most per order
 c-type-note = Note for the gate
 c-type-note-example = Such as “Check student card”
 c-type-accompanied = Only together with another ticket
+c-type-accompanied-text = The reduction cannot be more than the full price of that ticket.
 c-type-active = Buyers can choose it
 c-fold-tax = Tax
 c-no-tax = No tax is shown.
@@ -137,16 +138,17 @@ c-sale-limit = { $limit ->
     [0] No limit
     [one] 1 ticket
    *[other] Up to { $limit } tickets
-} per person.
+} per buyer.
 c-opens = Opens at
 c-ends = The online sale ends
 c-ends-text = If empty, at the start of the event.
-c-limit = Tickets per person
+c-limit = Tickets per buyer
+c-limit-text = This limits one account or guest session. Anybody can open another, even with the same mailbox. One card pays for at most twice the limit. Only with a queue does it also count per person.
 c-empty-unlimited = An empty field means no limit.
 c-minutes = Minutes to pay
 c-offer-minutes = Minutes to pay for an offer from the waiting list
 c-automatic = Automatic
-c-offer-text = If empty: a twelfth of what is left of the sale, from 30 minutes to 24 hours. A day has 1,440 minutes.
+c-offer-text = This applies once more than half of the seats are sold. Until then, an offer lasts as long as any hold. If empty: a twelfth of what is left of the sale, from 30 minutes to 24 hours. A day has 1,440 minutes.
 c-invalid-offer = Enter 2 to 10080 minutes (7 days), or leave it empty.
 c-orphans = Buyers must not leave single seats between others
 c-fold-refunds = Refunds
@@ -156,9 +158,10 @@ c-who-staff = Only staff
 c-who-buyer = Buyers themselves
 c-who-nobody = No refunds
 c-who-staff-text = Buyers ask you for a refund.
-c-who-buyer-text = Buyers can return their tickets themselves.
+c-who-buyer-text = Buyers can return their tickets themselves, until the doors open at the latest.
 c-who-nobody-text = No refunds, unless you cancel the event.
 c-refund-hours = Deadline, in hours before the start
+c-refund-hours-text = If empty, and at the latest, when the doors open.
 c-keep-share = You keep
 c-keep-fixed = And per ticket
 c-fold-entry = Entry

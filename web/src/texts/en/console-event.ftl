@@ -97,6 +97,8 @@ c-waiting-text = { $waiting ->
 c-nobody-waits = Nobody is waiting.
 c-offered = Offered until { $date }
 c-position = Number { $position }
+c-remove-waiting = Remove from the waiting list
+c-remove-waiting-text = { $name } loses their place. Tickets that are offered to them go to the next in line, or back on sale.
 
 ## Orders
 
@@ -214,7 +216,8 @@ c-gives = Gives
 c-code-gives-nothing = Enter a discount, or choose seats to unlock.
 c-code-tickets_max = Most tickets
 c-code-uses_max = Most orders
-c-code-per_user_max = Most orders per person
+c-code-per_user_max = Most orders per buyer
+c-code-per_user_max-text = This limits one account or guest session. Anybody can open another, even with the same mailbox. Only the code’s total limits are firm.
 c-code-budget = Most discount in total
 c-code-from = Valid from
 c-code-until = Valid until
@@ -245,14 +248,14 @@ c-refused = Refused
 c-connect = Connect a phone
 c-reopen-gate = Open again
 c-close-gate = Close gate
-c-close-gate-text = All phones at “{ $gate }” stop working. Let them upload their offline scans first.
+c-close-gate-text = All phones at “{ $gate }” stop working. Let the phones that you trust upload their offline scans first. Later uploads are only listed as conflicts, so those tickets can admit again.
 c-gate-closed = closed
-c-access-text = The steward scans this with their phone’s camera, and needs no account. Anyone who has it can admit people and see their names, until you close the gate.
+c-access-text = The steward scans this with their phone’s camera, and needs no account. Anyone who has it can admit people and see their names, until you close the gate or lose your role.
 c-access-code = QR code for the steward’s phone
 c-access-link = Or send this link
 c-needs-https = Phones allow the camera only on pages with HTTPS. Open the console at your public HTTPS address to get a code for them.
 c-conflicts = Conflicts
-c-conflicts-text = Phones accepted these scans while they were offline. Online, they would have refused them.
+c-conflicts-text = Phones accepted these scans while they were offline. They do not count, and have changed no ticket.
 c-show-order = Show order
 c-conflict-bad_code = Not a valid code
 c-conflict-wrong_event = For another event
@@ -263,7 +266,8 @@ c-conflict-outside_doors = Outside the doors’ times
 c-conflict-already_used = Already used
 c-conflict-no_reentry = No re-entry
 c-conflict-not_inside = Was not inside
-c-conflict-gate_removed = The gate was closed
+c-conflict-gate_removed = Uploaded after the gate was closed
+c-conflict-future_time = Dated in the future
 
 ## Settings
 

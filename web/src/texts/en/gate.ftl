@@ -119,4 +119,4 @@ gate-no-scans = No scans yet.
 gate-went-in = In at { $time }
 gate-went-out = Out at { $time }
 gate-not-uploaded = Not uploaded yet
-gate-conflict = This scan should have been refused. The organiser can see why.
+gate-conflict = This scan did not count. The organiser can see why.

@@ -67,7 +67,7 @@ refunds-staff = Ask the organiser for refunds. If the event is cancelled, you ge
 refunds-nobody = No refunds, unless the event is cancelled.
 refunds-over = It is too late for refunds, unless the event is cancelled.
 refunds-before = { $hours ->
-    [0] the start
+    [0] the doors open
     [one] 1 hour before the start
    *[other] { $hours } hours before the start
 }
@@ -77,14 +77,8 @@ reentry-times = { $times ->
     [one] A ticket admits once.
    *[other] A ticket admits { $times } times.
 }
-refunds-full = { $until ->
-    [none] Full refund if you cannot come.
-   *[other] Full refund until { $until }.
-}
-refunds-part = { $until ->
-    [none] Refund if you cannot come. We keep { $kept }.
-   *[other] Refund until { $until }. We keep { $kept }.
-}
+refunds-full = Full refund until { $until }.
+refunds-part = Refund until { $until }. We keep { $kept }.
 refunds-share = { $percent }% of the price
 refunds-fixed = { $amount } per ticket
 
