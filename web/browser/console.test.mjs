@@ -10,7 +10,7 @@ import { startDev } from "./dev.mjs";
 const ADMIN = { email: "admin@example.com", password: "plum violin harbour" };
 const dev = await startDev(ADMIN);
 after(dev.stop);
-const { BASE_URL, buy, call, confirmEmail, createPerson, eventually, mailedLink, newEmail, PASSWORD } = await import("./cluster.mjs");
+const { buy, call, confirmEmail, createPerson, eventually, newEmail, PASSWORD } = await import("./cluster.mjs");
 const { logIn } = await import("./devices.mjs");
 const { assertAccessible, DESKTOP, heading, PHONE, press, scenario } = await import("./harness.mjs");
 
@@ -331,29 +331,48 @@ scenario("a gate gets its link, and the event is postponed and cancelled", async
   await see(page, "Your staff hand back €50.00 in total");
 });
 
-scenario("a colleague joins the team, and finds nothing of another's event", async (device) => {
+/** Sells, refunds and scans. The console must ask for nothing that a seller may not have. */
+async function workAsSeller(page) {
+  const refused = [];
+  page.on("response", (response) => [403, 404].includes(response.status()) && refused.push(response.url()));
+  await press(page, "The Tempest");
+  await page.getByRole("group", { name: "Best seats" }).getByRole("button").last().click();
+  assert.deepEqual(await page.locator("nav a").allInnerTexts(), ["Events", "Box office", "Orders", "Door"]);
+  await press(page, "Continue with 1 ticket");
+  await page.getByRole("button", { name: /in cash/ }).click();
+  await press(page, "Order #2");
+  await press(page, "Refund all tickets");
+  await page.locator("dialog .button").click();
+  await see(page, "To hand back at the box office");
+  await tab(page, "Door");
+  await press(page, "Open the scanner");
+  await press(page, "Find by name");
+  await page.fill("dialog input", "Stalls");
+  await Promise.all([page.waitForResponse("/scan"), press(page, "Try anyway")]);
+  await heading(page, /The doors are not open|Refunded or cancelled/);
+  assert.deepEqual(refused, []);
+}
+
+scenario("a colleague joins as a seller, and then manages all events as a coordinator", async (device) => {
   const colleague = await createPerson();
   const page = await open(device, "/console/team");
-  await see(page, "will not see your events");
+  await page.selectOption("[name=role]", "seller");
   await fill(page, "email", colleague.email);
   await press(page, "Give access");
   await see(page, "not confirmed yet");
   await assertAccessible(page);
-  await call("POST", "/user/email", { ...colleague, body: { email: colleague.email, password: PASSWORD } });
-  const token = (await mailedLink(colleague.email, "email")).split("/").pop();
-  await call("POST", "/user/email/confirm", { ...colleague, body: { token } });
+  await confirmEmail(colleague);
   await press(page, "Give access");
   await page.getByRole("cell", { name: colleague.email }).waitFor();
 
   const other = await device();
-  await logIn(other, colleague, `/console/e/${events.theatre.id}/orders`);
-  await heading(other, "Event not found");
-  const { access_token: access } = await call("POST", "/session", { body: { email: colleague.email, password: PASSWORD } });
-  for (const part of ["sale", "order", "ticket", "report", "promo", "scan", "waitlist/entry"]) {
-    const response = await fetch(`${BASE_URL}/event/${events.theatre.id}/${part}`, { headers: { Authorization: `Bearer ${access}` } });
-    assert.equal(response.status, 404, part);
-  }
-  await tab(other, "Events");
+  await logIn(other, colleague, "/console");
+  await workAsSeller(other);
+  await press(page, "Change");
+  await page.selectOption("dialog [name=role]", "coordinator");
+  await press(page, "Save");
+  await closed(page);
+  await logIn(other, colleague, "/console");
   await press(other, "Import a list");
   const csv = [
     "name;start;venue;city;country;capacity;price;currency",
@@ -365,7 +384,8 @@ scenario("a colleague joins the team, and finds nothing of another's event", asy
   await other.locator(".problems.error", { hasText: "line 3" }).waitFor();
   await press(other, "Close");
   await other.getByRole("link", { name: "Quartets" }).waitFor();
-  assert.equal(await other.locator("tbody tr").count(), 1);
+  await press(other, "The Tempest");
+  await see(other, "Gross");
 });
 
 scenario("with two of three nodes stopped, Cluster opens on the third and says so", async (device) => {

@@ -208,6 +208,19 @@ test("scans outlast an expired link, the door list and another gate's link", asy
   assert.deepEqual(renewed.log.unsent(), []);
 });
 
+test("a seller scans with their session, and stops when they log out, also offline", async () => {
+  const { scanner, node } = await offlinePhone();
+  const session = { user: { id: "usr_1" }, api: { token: "old" }, renew: async () => Boolean((session.api.token = "new")) };
+  await Object.assign(scanner, { session }).load({ event: LINK.event, gate: LINK.gate, user: "usr_1" });
+  await verdict(scanner, code(1));
+  node.answer = (path, body, token) => (token === "new" ? working()(path, body) : [401, {}]);
+  await scanner.sync();
+  assert.deepEqual([scanner.log.lines.length, scanner.log.unsent()], [1, []]);
+  [node.answer, session.user] = [() => {}, null];
+  await scanner.sync();
+  assert.deepEqual([await verdict(scanner, code(2)), scanner.tickets.size], ["logged_out", 0]);
+});
+
 test("the door list is deleted when the doors close, also offline", async () => {
   const { scanner, store } = await offlinePhone();
   await verdict(scanner, code(1));

@@ -43,11 +43,11 @@ test("concurrent callers share one refresh", async () => {
   assert.equal(asked.length, 1);
 });
 
-test("only organisers are staff", () => {
+test("sellers and higher roles can open the console", () => {
   const { session } = scripted();
-  const roles = [null, "guest", "customer", "gate", "coordinator", "operator", "admin"];
+  const roles = [null, "guest", "customer", "gate", "seller", "coordinator", "operator", "admin"];
   const isStaff = roles.map((role) => (session.set(role && { id: "usr_1", role }), session.isStaff));
-  assert.deepEqual(isStaff, [false, false, false, false, true, true, true]);
+  assert.deepEqual(isStaff, [false, false, false, false, true, true, true, true]);
 });
 
 test("without a quorum the user stays logged in, and is not asked to log in", async () => {

@@ -18,17 +18,23 @@ export const assets = [
 ];
 export const isBare = () => true;
 
+/** The pages in the header, and the lowest role for each. */
+const PAGES = /** @type {const} */ ({ events: "seller", venues: "coordinator", team: "coordinator", cluster: "operator" });
+
 /** @param {import("../types.js").ViewProps} props */
 export default function Console({ params }) {
   const user = useUser();
   const [page, id, tab, item] = (params.path ?? "").split("/");
-  const isOperator = ["operator", "admin"].includes(user?.role ?? "");
-  const pages = [...(session.isStaff ? ["events", "venues", "team"] : []), ...(isOperator || page === "cluster" ? ["cluster"] : [])];
+  const allowed = Object.entries(PAGES)
+    .filter(([, role]) => session.hasRole(role))
+    .map(([name]) => name);
+  const pages = Object.keys(PAGES).filter((name) => allowed.includes(name) || (name === "cluster" && page === name));
   const current = pages.includes(page) ? page : "events";
   const content = () => {
-    if (page === "cluster") return html`<${Cluster} isOperator=${isOperator} />`;
+    if (page === "cluster") return html`<${Cluster} isOperator=${allowed.includes("cluster")} />`;
     if (!session.isStaff) return html`<${StaffOnly} />`;
     if (page === "e" && id) return html`<${OneEvent} id=${id} tab=${tab} item=${item} />`;
+    if (!session.hasRole("coordinator")) return html`<${Events} />`;
     return html`<${{ new: Editor, venues: Venues, team: Team }[page] ?? Events} />`;
   };
   const link = (/** @type {string} */ name) =>

@@ -3,7 +3,7 @@
 import { ApiError } from "../shared/api.js";
 import { shortDate, venueText } from "../shared/format.js";
 import { Poster } from "../shared/poster.js";
-import { useTitle } from "../shared/shop.js";
+import { session, useTitle } from "../shared/shop.js";
 import { t } from "../shared/texts.js";
 import { Failure } from "../shared/ui.js";
 import { html, useLayoutEffect, useRef } from "../vendor/preact.js";
@@ -12,7 +12,7 @@ import { Duplicate } from "./duplicate.js";
 import { Editor } from "./editor.js";
 import { BoxOffice } from "./event/box-office.js";
 import { Codes } from "./event/codes.js";
-import { Door } from "./event/door.js";
+import { Door, SellerDoor } from "./event/door.js";
 import { Orders } from "./event/orders.js";
 import { Overview } from "./event/overview.js";
 import { Queue } from "./event/queue.js";
@@ -35,6 +35,8 @@ const TABS = {
   door: Door,
   settings: Settings,
 };
+/** These need no `status`. @type {Record<string, unknown>} */
+const SELLER_TABS = { sell: BoxOffice, orders: Orders, door: SellerDoor };
 const REFRESH_MS = 10_000;
 
 /** @param {{id: string, tab?: string, item?: string}} props */
@@ -43,8 +45,9 @@ export function OneEvent({ id, tab = "", item }) {
   const found = useRead(`/event/${id}?expand=venue,performers`, REFRESH_MS);
   const { data: event, isFresh } = found;
   const isDraft = event?.status === "draft";
-  /** Everyone can read a published event, but only those who manage it can read its sale. @type {Read<Schema<"SaleStatus">>} */
-  const status = useRead(event && !isDraft ? `/event/${id}/sale` : null, REFRESH_MS);
+  const mayManage = session.hasRole("coordinator");
+  /** Everyone can read a published event, but only coordinators can read its sale. @type {Read<Schema<"SaleStatus">>} */
+  const status = useRead(event && !isDraft && mayManage ? `/event/${id}/sale` : null, REFRESH_MS);
   /** @type {Read<Schema<"CompactLayout">>} */
   const layout = useRead(isDraft && isFresh ? `/layout/${event.layout}/compact` : null);
   // The editor has its own state, which must survive the reads that follow its writes.
@@ -54,18 +57,20 @@ export function OneEvent({ id, tab = "", item }) {
 
   const error = found.error ?? status.error ?? layout.error;
   if (error instanceof ApiError && error.status === 404 && !status.data) {
-    return html`<${Head} title=${t("c-not-yours")} /><p class="lead">${t("c-not-yours-text")}</p>`;
+    return html`<${Head} title=${t("c-no-event")} /><p class="lead">${t("c-no-event-text")}</p>`;
   }
   const failure = html`<${Failure} error=${error} retry=${() => (found.reload(), status.reload(), layout.reload())} />`;
-  if (!event || !status.data) return failure;
-  const current = Object.hasOwn(TABS, tab) ? tab : "overview";
-  return html`<${EventHead} event=${event} current=${current} />
+  if (!event || (mayManage && !status.data)) return failure;
+  const tabs = mayManage ? TABS : SELLER_TABS;
+  const names = Object.keys(tabs);
+  const current = names.includes(tab) ? tab : names[0];
+  return html`<${EventHead} event=${event} names=${names} current=${current} />
     ${failure}
-    <${TABS[current]} event=${event} status=${status.data} item=${item} isFresh=${isFresh} />`;
+    <${tabs[current]} event=${event} status=${status.data} item=${item} isFresh=${isFresh} />`;
 }
 
-/** @param {{event: FullEvent, current: string}} props */
-function EventHead({ event, current }) {
+/** @param {{event: FullEvent, names: string[], current: string}} props */
+function EventHead({ event, names, current }) {
   useTitle(`${t(`c-tab-${current}`)}: ${event.name}`);
   const tabs = useRef(/** @type {HTMLElement | null} */ (null));
   useLayoutEffect(() => tabs.current?.querySelector("[aria-current]")?.scrollIntoView({ block: "nearest", inline: "center" }), []);
@@ -75,7 +80,10 @@ function EventHead({ event, current }) {
   return html`<div class="head of-event">
       <${Poster} event=${event} width=${320} />
       <div><h1>${event.name}</h1><p><${State} event=${event} /> <span class="soft">${date}, ${venueText(event.venue)}</span></p></div>
-      <div class="actions"><a class="link" href="/e/${event.id}">${t("c-in-shop")}</a><${Duplicate} id=${event.id} /></div>
+      <div class="actions">
+        <a class="link" href="/e/${event.id}">${t("c-in-shop")}</a>
+        ${session.hasRole("coordinator") && html`<${Duplicate} id=${event.id} />`}
+      </div>
     </div>
-    <nav class="tabs" ref=${tabs} aria-label=${t("c-event")}>${Object.keys(TABS).map(link)}</nav>`;
+    <nav class="tabs" ref=${tabs} aria-label=${t("c-event")}>${names.map(link)}</nav>`;
 }

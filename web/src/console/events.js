@@ -1,8 +1,9 @@
-// The events that the user manages, what needs a person, and the import of a list of events.
+// The events, what needs a person, and the import of a list of events.
 
 import { ApiError } from "../shared/api.js";
 import { count, money, shortDate, venueText } from "../shared/format.js";
 import { colorsOf } from "../shared/poster.js";
+import { session } from "../shared/shop.js";
 import { t } from "../shared/texts.js";
 import { Failure, useAction } from "../shared/ui.js";
 import { html, useState } from "../vendor/preact.js";
@@ -18,12 +19,13 @@ export function Events() {
   /** @type {Record<string, ReturnType<typeof useList<Managed>>>} */
   const lists = { upcoming: useList("/user/event?when=upcoming", { everyMs: 15_000 }), past: useList("/user/event?when=past") };
   const all = Object.values(lists).flatMap((list) => list.data?.data ?? []);
-  const isFirst = all.length === 0 && Object.values(lists).every((list) => list.data);
+  const mayManage = session.hasRole("coordinator");
+  const isFirst = mayManage && all.length === 0 && Object.values(lists).every((list) => list.data);
   const events = lists[when].data?.data ?? [];
-  const head = [t("c-date"), t("c-event"), t("c-venue"), t("c-state"), t("c-sold"), t("c-revenue")];
+  const head = [t("c-date"), t("c-event"), t("c-venue"), t("c-state"), t("c-sold"), ...(mayManage ? [t("c-revenue")] : [])];
   return html`<${Head} title=${t(isFirst ? "c-first-event" : "c-nav-events")}>
-      <${Opens} label=${t("c-import")} draw=${() => html`<${Import} />`} />
-      ${!isFirst && html`<a class="button" href="/console/new">${t("c-new-event")}</a>`}
+      ${mayManage && html`<${Opens} label=${t("c-import")} draw=${() => html`<${Import} />`} />`}
+      ${mayManage && !isFirst && html`<a class="button" href="/console/new">${t("c-new-event")}</a>`}
     <//>
     ${
       isFirst
@@ -32,15 +34,15 @@ export function Events() {
           <p><a class="button" href="/console/new">${t("c-new-event")}</a></p>
         </div>`
         : html`<div class="stack">
-          <${Attention} events=${all} />
+          ${mayManage && html`<${Attention} events=${all} />`}
           <${Choices} label=${t("c-nav-events")} options=${Object.keys(lists).map((name) => [name, t(`c-when-${name}`)])}
             value=${when} set=${setWhen} />
           ${
             events.length > 0 &&
             html`<${Table} label=${t("c-nav-events")} main=${1} head=${head} right=${[4, 5]}
-            rows=${events.map(cellsOf)} />`
+            rows=${events.map((event) => cellsOf(event).slice(0, head.length))} />`
           }
-          <${ListEnd} list=${lists[when]} empty=${t(`c-none-${when}`)} />
+          <${ListEnd} list=${lists[when]} empty=${t(mayManage || when === "past" ? `c-none-${when}` : "c-none-published")} />
         </div>`
     }`;
 }

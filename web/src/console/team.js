@@ -8,7 +8,7 @@ import { Ask, Fields, Head, ListEnd, Section, Table } from "./parts.js";
 
 /** @import { Schema } from "../types.js" */
 
-const ROLES = ["coordinator", "gate", "operator", "admin"];
+const ROLES = ["coordinator", "seller", "gate", "operator", "admin"];
 
 /** @param {string} role @param {string[]} roles */
 const roleField = (role, roles) => ({
@@ -24,7 +24,6 @@ export function Team() {
   /** @type {ReturnType<typeof useList<Schema<"Account">>>} */
   const list = useList(isAdmin ? "/staff" : null);
   if (!isAdmin) return html`<${Head} title=${t("c-nav-team")} /><p class="lead">${t("c-admins-only")}</p>`;
-  const isShared = /** @type {Schema<"Staff"> | undefined} */ (list.data)?.single_organiser;
   const rows = (list.data?.data ?? []).map(({ id, name, email, role }) => [
     html`<b>${name}</b>`,
     email,
@@ -46,8 +45,6 @@ export function Team() {
       <${ListEnd} list=${list} />
     </div>
     <${Section} title=${t("c-add-colleague")} text=${t("c-add-colleague-text", { url: `${location.origin}/login#register` })}>
-      ${isShared === true && html`<p class="notice">${t("c-shared")}</p>`}
-      ${isShared === false && html`<div class="notice"><p><b>${t("c-not-shared")}</b></p><p>${t("c-not-shared-text")}</p></div>`}
       <${Fields} look="button" submit=${t("c-give-access")} fields=${fields} send=${add} clears />
     <//>`;
 }

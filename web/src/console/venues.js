@@ -1,11 +1,10 @@
-// The venues of the cluster. Everyone can use a venue, but only its owner can correct it; others propose a correction.
+// The venues of the cluster. Every coordinator can use and correct them.
 
-import { ApiError } from "../shared/api.js";
 import { count } from "../shared/format.js";
 import { t } from "../shared/texts.js";
-import { html, useState } from "../vendor/preact.js";
+import { html } from "../vendor/preact.js";
 import { useList, write } from "./data.js";
-import { Ask, Fields, Head, ListEnd, Opens, ownZone, Table, zoneOptions } from "./parts.js";
+import { Ask, Head, ListEnd, ownZone, Table, zoneOptions } from "./parts.js";
 
 /** @import { Schema } from "../types.js" */
 
@@ -27,8 +26,8 @@ export function Venues() {
       venue.address ?? venue.city,
       venue.time_zone,
       venue.layout && count(venue.capacity),
-      html`<${Opens} key=${venue.id} look="link" label=${t("c-change")} title=${venue.name}
-      draw=${(/** @type {() => void} */ close) => html`<${Correction} venue=${venue} close=${close} />`} />`,
+      html`<${Ask} key=${venue.id} look="link" label=${t("c-change")} title=${venue.name} submit=${t("c-save")} fields=${fieldsOf(venue)}
+        send=${(/** @type {object} */ values) => write("PATCH", `/venue/${venue.id}`, values, { version: venue.version })} />`,
     ]);
   const head = [t("field-name"), t("c-address"), t("c-time-zone"), t("c-places"), ""];
   return html`<${Head} title=${t("c-nav-venues")}>
@@ -39,24 +38,4 @@ export function Venues() {
       ${rows.length > 0 && html`<${Table} label=${t("c-nav-venues")} main=${0} head=${head} right=${[3, 4]} rows=${rows} />`}
       <${ListEnd} list=${list} empty=${t("c-no-venues")} />
     </div>`;
-}
-
-/** @param {{venue: Schema<"Venue">, close: () => void}} props */
-function Correction({ venue, close }) {
-  const [proposal, setProposal] = useState("");
-  const save = async (/** @type {Record<string, string>} */ values) => {
-    try {
-      await write("PATCH", `/venue/${venue.id}`, values, { version: venue.version });
-      close();
-    } catch (error) {
-      if (!(error instanceof ApiError && [403, 404].includes(error.status))) throw error;
-      setProposal(Object.values(values).filter(Boolean).join(", "));
-    }
-  };
-  if (!proposal) return html`<${Fields} look="button" submit=${t("c-save")} fields=${fieldsOf(venue)} send=${save} />`;
-  const propose = async (/** @type {object} */ values) => (await write("POST", `/venue/${venue.id}/correction`, values), t("c-proposed"));
-  const fields = [{ name: "text", label: t("c-proposal"), rows: 4, defaultValue: proposal, required: true, wide: true }];
-  return html`<${Fields} key="proposal" look="button" submit=${t("c-propose")} fields=${fields} send=${propose}>
-    <p class="notice" role="alert">${t("c-foreign-venue")}</p>
-  <//>`;
 }

@@ -1,7 +1,8 @@
-// The gate: a steward's phone scans tickets, and answers with the whole screen. It needs a link from the console, but no account.
+// The gate: a steward's phone scans tickets, and answers with the whole screen. It needs a link from the console, or a seller's session.
 
 import { count } from "../shared/format.js";
-import { useInterval, useTitle } from "../shared/shop.js";
+import { loginUrl } from "../shared/router.js";
+import { session, useInterval, useTitle } from "../shared/shop.js";
 import { t } from "../shared/texts.js";
 import { announce } from "../shared/ui.js";
 import { html, useEffect, useLayoutEffect, useReducer, useState } from "../vendor/preact.js";
@@ -32,12 +33,14 @@ const focusPage = () => document.getElementById("main")?.focus({ preventScroll: 
 /** The access in the address, if there is one. @returns {Access | undefined} */
 function linkInAddress() {
   const { event, gate, token } = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
-  return /^\w+$/.test(event ?? "") && gate && /^[\w.~-]+$/.test(token ?? "") ? { event, gate, token } : undefined;
+  if (!/^\w+$/.test(event ?? "") || !gate) return undefined;
+  if (token) return /^[\w.~-]+$/.test(token) ? { event, gate, token } : undefined;
+  return session.isStaff ? { event, gate, user: session.user?.id } : undefined;
 }
 
 function useScanner() {
   const [, redraw] = useReducer((/** @type {number} */ turn) => turn + 1, 0);
-  const [scanner] = useState(() => Object.assign(new Scanner(new Store()), { changed: () => redraw(undefined) }));
+  const [scanner] = useState(() => Object.assign(new Scanner(new Store()), { session, changed: () => redraw(undefined) }));
   const [state, setState] = useState("loading");
   const load = async () => {
     try {
@@ -65,10 +68,12 @@ export default function Gate() {
   const { access } = scanner;
   const gate = gateName(access?.gate ?? "");
   useTitle(access ? t("gate-name", { gate }) : t("gate-title"));
-  if (state === "loaded" && access && !access.ended) return html`<${Door} key=${access.token} scanner=${scanner} gate=${gate} />`;
+  if (state === "loaded" && access && !access.ended)
+    return html`<${Door} key=${access.token ?? access.event} scanner=${scanner} gate=${gate} />`;
   const why = state === "storage" ? state : (access?.ended ?? "link");
   return html`<main id="main" tabindex="-1" class="page empty gate-closed">
     ${state !== "loading" && html`<h1>${t(`gate-no-${why}`)}</h1><p>${t(`gate-do-${why}`)}</p><${Uploads} scanner=${scanner} />`}
+    ${why === "logged_out" && html`<p><a class="button" href=${loginUrl()}>${t("log-in")}</a></p>`}
   </main>`;
 }
 

@@ -10,7 +10,7 @@ import { decide, listedUse, undone } from "./rules.js";
 /** @import { Line, Post } from "./log.js" */
 /** @import { Entry, Listed, Refusal, Terms } from "./rules.js" */
 /**
- * @typedef {Post & {token: string, ended?: "expired" | "closed"}} Access
+ * @typedef {Post & {token?: string, user?: string, ended?: "expired" | "closed" | "logged_out"}} Access by a token, or by a user's session
  * @typedef {{ticket?: string, place?: Line["place"], type?: string, note?: string, isOffline?: boolean}} Details
  * @typedef {{scan: Schema<"Scan">} | {error: import("../shared/api.js").ApiError}} Reply
  * @typedef {Details & ({line: Line} | Refusal)} Answer
@@ -45,6 +45,8 @@ export class Scanner {
   isListing = false;
   /** Keeps the phones of a venue from reading at the same moment. */
   spread = 1 + Math.random() / 4;
+  /** For staff who scan without a token. @type {import("../shared/session.js").Session | undefined} */
+  session;
   changed = () => {};
 
   /** @param {import("./store.js").Store} store @param {typeof fetch} [send] for tests */
@@ -62,7 +64,16 @@ export class Scanner {
 
   /** @param {Access} [access] */
   client(access) {
-    return Object.assign(new Api({ fetch: this.send, attempts: 1 }), { token: access?.token ?? null });
+    const api = new Api({ fetch: this.send, attempts: 1 });
+    const token = () => access?.token ?? this.sessionOf(access)?.api.token ?? null;
+    api.token = token();
+    api.renew = async () => Boolean((await this.sessionOf(access)?.renew()) && (api.token = token()));
+    return api;
+  }
+
+  /** The session that an access uses, as long as its user is logged in. @param {Access} [access] */
+  sessionOf(access) {
+    return access?.user && access.user === this.session?.user?.id ? this.session : undefined;
   }
 
   /** Reads what the phone has stored. @param {Access} [link] one that was just opened */
@@ -79,6 +90,7 @@ export class Scanner {
     if (list && list.event !== event) await this.dropList();
     else this.takeList(list?.tickets ?? [], list?.at ?? 0);
     await this.log.prune((line) => line.event !== event);
+    await this.followLogOut();
     await this.forgetNames();
     this.mayVerify = await mayVerify(this.terms?.keys ?? []);
     this.changed();
@@ -215,6 +227,7 @@ export class Scanner {
   /** Uploads, and reads what is due. Call it every few seconds. Never fails. @param {boolean} [isUrgent] reads the terms in any case */
   sync(isUrgent = false) {
     const run = async () => {
+      await this.followLogOut();
       await this.forgetNames();
       const hadUploads = await this.upload();
       if (isUrgent || hadUploads || this.isOffline || Date.now() - this.readAt.terms > TERMS_EVERY * this.spread) await this.readTerms();
@@ -251,7 +264,8 @@ export class Scanner {
       [this.terms, this.readAt.terms] = [terms, at];
       this.mayVerify = await mayVerify(terms.keys);
       await this.store.set("terms", { event: access.event, terms, at, clockAhead: api.clockAhead }).catch(() => {});
-      if (access.ended) await this.setEnded(undefined);
+      // Staff can read the terms also while their gate is closed.
+      if (access.token || (access.ended === "logged_out" && this.sessionOf(access))) await this.setEnded(undefined);
     } catch (error) {
       if (!isRefusal(error)) throw error;
       if (api !== this.api) return;
@@ -304,9 +318,15 @@ export class Scanner {
     if ((this.readAt.list || this.partial) && (this.hasClosed() || this.access?.ended)) await this.dropList();
   }
 
+  /** Stops admitting, also offline, if the user who scans has logged out. */
+  async followLogOut() {
+    if (this.access?.user && !this.sessionOf(this.access)) await this.setEnded("logged_out");
+  }
+
   /** Stops admitting, also offline, if a refusal says that the link no longer works. @param {import("../shared/api.js").ApiError} error */
   async end({ status, code }) {
-    const ended = status === 401 ? "expired" : ["not_found", "forbidden"].includes(code) ? "closed" : undefined;
+    const unauthenticated = this.access?.user ? "logged_out" : "expired";
+    const ended = status === 401 ? unauthenticated : ["not_found", "forbidden"].includes(code) ? "closed" : undefined;
     if (ended) await this.setEnded(ended);
     return ended;
   }
@@ -317,7 +337,8 @@ export class Scanner {
     if (!access || access.ended === ended) return;
     access.ended = ended;
     // Another tab may have added a link.
-    const mark = (/** @type {Access[]} */ links) => links.map((link) => (link.token === access.token ? access : link));
+    const mark = (/** @type {Access[]} */ links) =>
+      links.map((link) => (isSamePost(link, access) && link.token === access.token ? access : link));
     await this.store
       .get("links")
       .then((links) => this.store.set("links", mark(links)))

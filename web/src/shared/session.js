@@ -12,6 +12,9 @@ const USER = "boxoffice.user";
 /** What the device stores for one user. It is deleted when they log out, or another user logs in. */
 const PERSONAL = /^boxoffice\.(user$|tickets$|hold\.)/;
 
+/** Each role has the rights of those before it. */
+const ROLES = /** @type {const} */ (["guest", "customer", "gate", "seller", "coordinator", "operator", "admin"]);
+
 export class Session {
   /** @param {import("./api.js").Api} api @param {Storage} store survives a reload */
   constructor(api, store) {
@@ -30,9 +33,14 @@ export class Session {
     api.renew = () => this.renew();
   }
 
-  /** Whether the user can organise events. */
+  /** Whether the user can open the console. */
   get isStaff() {
-    return ["coordinator", "operator", "admin"].includes(this.user?.role ?? "");
+    return this.hasRole("seller");
+  }
+
+  /** Whether the user has this role or a higher one. @param {(typeof ROLES)[number]} role */
+  hasRole(role) {
+    return ROLES.findIndex((one) => one === this.user?.role) >= ROLES.indexOf(role);
   }
 
   /** Restores the session of an earlier visit. If the server is unreachable, the next request that needs a token tries again. */

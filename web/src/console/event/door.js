@@ -57,6 +57,16 @@ export function Door({ event }) {
     ${access && html`<${Access} access=${access} close=${() => setAccess(null)} />`}`;
 }
 
+/** A seller cannot create links, and scans with their own session. @param {import("../event.js").TabProps} props */
+export function SellerDoor({ event }) {
+  const fields = [{ name: "gate", label: t("c-gate"), defaultValue: t("c-tab-sell"), required: true, maxlength: 40 }];
+  const open = async (/** @type {Record<string, string>} */ { gate }) =>
+    navigate(`/gate#${new URLSearchParams({ event: event.id, gate })}`);
+  return html`<${Section} title=${t("c-scan-here")} text=${t("c-scan-here-text")}>
+    <${Fields} look="button" submit=${t("c-open-scanner")} fields=${fields} send=${open} />
+  <//>`;
+}
+
 /** @param {{access: Schema<"GateToken">, close: () => void}} props */
 function Access({ access, close }) {
   const url = new URL(access.page, location.origin).href;

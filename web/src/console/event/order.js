@@ -1,6 +1,7 @@
 // One order: its tickets, scans, payments and refunds, and what staff can do about it.
 
 import { money, shortDate } from "../../shared/format.js";
+import { session } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { announce, Failure } from "../../shared/ui.js";
 import { html, useState } from "../../vendor/preact.js";
@@ -51,7 +52,7 @@ export function Order({ event, id }) {
       </div>
     </div>
     ${said && html`<p class="notice good">${said}</p>`} ${failure}
-    ${order.owed && html`<${Owed} id=${id} owed=${order.owed} />`}
+    ${order.owed && session.hasRole("coordinator") && html`<${Owed} id=${id} owed=${order.owed} />`}
     ${
       isPaidToStaff(order) &&
       order.refunded.amount > 0 &&
@@ -79,6 +80,8 @@ function Owed({ id, owed }) {
 /** @param {{event: FullEvent, order: Schema<"Order">, tickets: Ticket[]}} props */
 function Tickets({ event, order, tickets }) {
   const [ticked, setTicked] = useState(/** @type {string[]} */ ([]));
+  const mayManage = session.hasRole("coordinator");
+  const mayRefund = mayManage || Boolean(order.in_person);
   const valid = tickets.filter(({ state }) => state !== "void");
   // A ticked ticket stays chosen when it turns out to be refunded. Otherwise, a retry would refund all the others.
   const chosen = tickets.filter(({ id }) => ticked.includes(id));
@@ -100,8 +103,10 @@ function Tickets({ event, order, tickets }) {
     const toggle = () => setTicked(ticked.includes(id) ? ticked.filter((other) => other !== id) : [...ticked, id]);
     return [
       html`<label class="check">
-        <input type="checkbox" disabled=${state === "void" && !ticked.includes(id)} checked=${chosen.includes(ticket)}
-          onChange=${toggle} />${at + 1}. ${placeOf(ticket)}
+        ${mayRefund &&
+        html`<input type="checkbox" disabled=${state === "void" && !ticked.includes(id)} checked=${chosen.includes(ticket)}
+          onChange=${toggle} />`}
+        ${at + 1}. ${placeOf(ticket)}
       </label>`,
       ticket.ticket_type ?? t("c-full-price"),
       ticket.name,
@@ -110,6 +115,7 @@ function Tickets({ event, order, tickets }) {
         html`<div class="actions">
           ${t(scan.manual ? "c-scanned-by-hand" : "c-scanned", { date: shortDate(scan.at, event.time_zone), gate: scan.gate })}
           ${
+            mayManage &&
             state.startsWith("checked") &&
             html`<${Action} look="link" run=${() => write("POST", `/event/${event.id}/scan/undo`, { ticket: id })}>${t("c-undo-scan")}<//>`
           }
@@ -117,15 +123,14 @@ function Tickets({ event, order, tickets }) {
       exact(ticket.price),
     ];
   });
-  const fields = [
-    { ...reasonField(), required: false },
-    { name: "block", type: "checkbox", label: t("c-keep-off-sale") },
-  ];
+  const fields = [{ ...reasonField(), required: false }, mayManage && { name: "block", type: "checkbox", label: t("c-keep-off-sale") }];
   const head = [t("c-ticket"), t("c-type"), t("c-holder"), t("c-state"), t("c-last-scan"), t("c-price")];
   return html`<div class="stack">
     ${rows.length > 0 && html`<${Table} label=${t("nav-tickets")} main=${0} head=${head} right=${[5]} rows=${rows} />`}
+    ${valid.length > 0 && !mayRefund && html`<p class="hint">${t("c-refund-online")}</p>`}
     ${
       valid.length > 0 &&
+      mayRefund &&
       html`<div class="actions">
       <${Ask} label=${chosen.length > 0 ? t("c-refund-some", { count: chosen.length }) : t("c-refund-all")}
         submit=${t("c-refund-amount", { amount })} fields=${fields} send=${refund}>

@@ -1,7 +1,7 @@
 // The orders of an event: search and export.
 
 import { money, shortDate } from "../../shared/format.js";
-import { api } from "../../shared/shop.js";
+import { api, session } from "../../shared/shop.js";
 import { t } from "../../shared/texts.js";
 import { download } from "../../shared/ui.js";
 import { html, useEffect, useRef, useState } from "../../vendor/preact.js";
@@ -64,9 +64,10 @@ function Search({ event }) {
     <div class="toolbar">
       <${Input} type="search" label=${t("c-find-order")} placeholder=${t("c-find-order-text")} maxlength="254" ...${bind("q")} />
       <${Input} label=${t("c-state")} options=${states} ...${bind("state")} />
-      <div class="actions">
+      ${session.hasRole("coordinator") &&
+      html`<div class="actions">
         <${Action} run=${save("order")}>${t("c-export-orders")}<//><${Action} run=${save("ticket")}>${t("c-export-tickets")}<//>
-      </div>
+      </div>`}
     </div>
     <p class="hidden" role="status">${list.data && t("c-orders-found", { count: rows.length })}</p>
     ${rows.length > 0 && html`<${Table} label=${t("c-tab-orders")} main=${1} head=${head} right=${[6, 7]} rows=${rows} />`}

@@ -11,8 +11,8 @@ c-tab-queue = Warteschlange
 c-tab-door = Einlass
 c-tab-settings = Einstellungen
 c-in-shop = Im Shop ansehen
-c-not-yours = Veranstaltung nicht gefunden
-c-not-yours-text = Es gibt sie nicht, oder jemand anderes verwaltet sie. Prüfe den Link, oder bitte einen Admin um Zugang.
+c-no-event = Veranstaltung nicht gefunden
+c-no-event-text = Prüfe den Link, oder wähle sie unter Veranstaltungen.
 
 ## Overview
 
@@ -144,6 +144,7 @@ c-scanned-by-hand = { $date }, { $gate }, nach Name
 c-undo-scan = Scan zurücknehmen
 c-tick-text = Oder hake die Tickets an, die du erstatten willst.
 c-refund-all = Alle Tickets erstatten
+c-refund-online = Online-Bestellungen kann nur die Koordination erstatten.
 c-refund-some = { $count ->
     [one] 1 Ticket
    *[other] { $count } Tickets
@@ -255,6 +256,9 @@ c-access-text = Diesen Code mit der Handykamera scannen, ein Konto ist nicht nö
 c-access-code = QR-Code für das Handy am Einlass
 c-access-link = Oder sende diesen Link
 c-needs-https = Handys erlauben die Kamera nur auf Seiten mit HTTPS. Öffne die Konsole unter deiner öffentlichen HTTPS-Adresse, um einen Code dafür zu bekommen.
+c-scan-here = Tickets scannen
+c-scan-here-text = Gib den Namen deines Eingangs ein. Dieses Gerät scannt, solange du angemeldet bist.
+c-open-scanner = Scanner öffnen
 c-conflicts = Konflikte
 c-conflicts-text = Diese Scans wurden offline angenommen. Sie zählen nicht und haben kein Ticket verändert.
 c-show-order = Bestellung zeigen

@@ -72,6 +72,7 @@ c-when-upcoming = Kommende
 c-when-past = Vergangene
 c-none-upcoming = Keine kommenden Veranstaltungen. Erstelle eine, oder dupliziere eine vergangene.
 c-none-past = Veranstaltungen erscheinen hier, wenn ihr Einlass beendet ist.
+c-none-published = Veranstaltungen erscheinen hier, sobald sie veröffentlicht sind.
 c-attention = Zu erledigen
 c-incident-refund_failed = { $count ->
     [one] 1 Erstattung ist fehlgeschlagen. Das Geld steht noch aus.
@@ -103,10 +104,6 @@ c-city = Stadt
 c-address = Adresse
 c-time-zone = Zeitzone
 c-no-venues = Noch keine Spielstätten. Du kannst auch beim Erstellen einer Veranstaltung eine anlegen.
-c-foreign-venue = Jemand anderes hat diese Spielstätte angelegt, daher kannst du sie nicht ändern. Du kannst eine Korrektur vorschlagen.
-c-proposal = Was dort stehen sollte
-c-propose = Korrektur senden
-c-proposed = Gesendet.
 
 ## Team
 
@@ -114,11 +111,13 @@ c-admins-only = Nur Admins können das Team sehen und ändern. Bitte einen, jema
 c-you = Du
 c-role = Rolle
 c-role-coordinator = Koordination
-c-role-coordinator-text = erstellt Veranstaltungen, verkauft und erstattet
+c-role-coordinator-text = verwaltet alle Veranstaltungen, verkauft und erstattet
+c-role-seller = Kasse
+c-role-seller-text = verkauft vor Ort, findet Bestellungen und scannt
 c-role-gate = Einlass
 c-role-gate-text = scannt nur Tickets
 c-role-operator = Betrieb
-c-role-operator-text = verwaltet alle Veranstaltungen und den Cluster
+c-role-operator-text = verwaltet auch den Cluster
 c-role-admin = Admin
 c-role-admin-text = verwaltet auch das Team
 c-role-customer = Kein Zugang
@@ -127,9 +126,6 @@ c-add-colleague = Jemanden aufnehmen
 c-add-colleague-text = Die Person erstellt zuerst ein Konto unter { $url } und bestätigt unter Konto ihre Adresse. Am Einlass braucht niemand ein Konto.
 c-give-access = Zugang geben
 c-colleague-added = { $email } hat ab der nächsten Anmeldung Zugang.
-c-shared = Alle in der Koordination verwalten alle Veranstaltungen und Spielstätten.
-c-not-shared = In der Koordination sieht man deine Veranstaltungen nicht, nur die eigenen.
-c-not-shared-text = Wenn ihr alle für ein Haus arbeitet, schreibe „single_organiser = true“ an den Anfang der Konfigurationsdatei jedes Knotens, und starte die Knoten nacheinander neu. Zum Ausprobieren: „boxoffice dev --single-organiser“.
 
 ## Cluster
 

@@ -88,6 +88,8 @@ gate-no-expired = Dieser Link ist abgelaufen
 gate-do-expired = Bitte den Veranstalter um einen neuen QR-Code, um weiter zu scannen.
 gate-no-closed = Dieser Eingang ist geschlossen
 gate-do-closed = { gate-do-expired }
+gate-no-logged_out = Du bist abgemeldet
+gate-do-logged_out = Melde dich mit demselben Konto an, um weiter zu scannen.
 gate-no-storage = Dieser Browser kann keine Scans speichern
 gate-do-storage = Verlasse den privaten Modus oder gib Speicher frei, und öffne den Link noch einmal.
 

@@ -11,8 +11,8 @@ c-tab-queue = Queue
 c-tab-door = Door
 c-tab-settings = Settings
 c-in-shop = See it in the shop
-c-not-yours = Event not found
-c-not-yours-text = It does not exist, or someone else manages it. Check the link, or ask an admin for access.
+c-no-event = Event not found
+c-no-event-text = Check the link, or choose the event under Events.
 
 ## Overview
 
@@ -143,6 +143,7 @@ c-scanned-by-hand = { $date }, { $gate }, by name
 c-undo-scan = Undo scan
 c-tick-text = Or tick the tickets that you want to refund.
 c-refund-all = Refund all tickets
+c-refund-online = Only a coordinator can refund an online order.
 c-refund-some = Refund { $count ->
     [one] 1 ticket
    *[other] { $count } tickets
@@ -254,6 +255,9 @@ c-access-text = The steward scans this with their phone’s camera, and needs no
 c-access-code = QR code for the steward’s phone
 c-access-link = Or send this link
 c-needs-https = Phones allow the camera only on pages with HTTPS. Open the console at your public HTTPS address to get a code for them.
+c-scan-here = Scan tickets
+c-scan-here-text = Enter the name of your gate. This device scans for as long as you are logged in.
+c-open-scanner = Open the scanner
 c-conflicts = Conflicts
 c-conflicts-text = Phones accepted these scans while they were offline. They do not count, and have changed no ticket.
 c-show-order = Show order

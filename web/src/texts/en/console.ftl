@@ -72,6 +72,7 @@ c-when-upcoming = Upcoming
 c-when-past = Past
 c-none-upcoming = No upcoming events. Create one, or duplicate a past one.
 c-none-past = Events move here when their doors have closed.
+c-none-published = Events appear here when a coordinator has published them.
 c-attention = Needs you
 c-incident-refund_failed = { $count ->
     [one] 1 refund failed. The buyer is still owed money.
@@ -103,10 +104,6 @@ c-city = City
 c-address = Address
 c-time-zone = Time zone
 c-no-venues = No venues yet. You can also add one while you create an event.
-c-foreign-venue = Someone else added this venue, so you cannot change it. You can send them your correction.
-c-proposal = What it should say
-c-propose = Send correction
-c-proposed = Sent.
 
 ## Team
 
@@ -114,11 +111,13 @@ c-admins-only = Only admins can see and change the team. Ask one to add a collea
 c-you = You
 c-role = Role
 c-role-coordinator = Coordinator
-c-role-coordinator-text = creates events, sells and refunds
+c-role-coordinator-text = manages all events, sells and refunds
+c-role-seller = Seller
+c-role-seller-text = sells at the box office, finds orders and scans
 c-role-gate = Gate
 c-role-gate-text = only scans tickets
 c-role-operator = Operator
-c-role-operator-text = manages all events and the cluster
+c-role-operator-text = also manages the cluster
 c-role-admin = Admin
 c-role-admin-text = also manages the team
 c-role-customer = No access
@@ -127,9 +126,6 @@ c-add-colleague = Add a colleague
 c-add-colleague-text = They first create an account at { $url }, and confirm their address under Account. Stewards at the door need no account.
 c-give-access = Give access
 c-colleague-added = { $email } has access from their next login.
-c-shared = All coordinators manage all events and venues.
-c-not-shared = A coordinator will not see your events, only those that they create.
-c-not-shared-text = If you all work for one house, put “single_organiser = true” at the top of each node’s configuration file, and restart the nodes one by one. To try it, run “boxoffice dev --single-organiser”.
 
 ## Cluster
 

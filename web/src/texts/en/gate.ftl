@@ -88,6 +88,8 @@ gate-no-expired = This link has expired
 gate-do-expired = To scan again, ask the organiser for a new QR code.
 gate-no-closed = This gate is closed
 gate-do-closed = { gate-do-expired }
+gate-no-logged_out = You are logged out
+gate-do-logged_out = To scan again, log in with the same account.
 gate-no-storage = This browser cannot save scans
 gate-do-storage = Leave private browsing or free some space, and open the link again.
 
