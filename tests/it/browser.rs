@@ -50,6 +50,9 @@ async fn a_guest_buys_in_a_browser() {
 #[tokio::test]
 #[ignore = "campaign"]
 async fn shop_console_and_gate_work_in_a_browser() {
+    if !has_program("oathtool") {
+        skip("oathtool", "install oathtool for the scenario of the second factor");
+    }
     run_scenarios("browser").await;
 }
 

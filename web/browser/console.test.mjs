@@ -1,6 +1,7 @@
 // The console, from an empty cluster and the admin's link to the end of an evening. The tests build on each other.
 
 import assert from "node:assert/strict";
+import { execFileSync, spawnSync } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { after } from "node:test";
 import { fileURLToPath } from "node:url";
@@ -10,9 +11,9 @@ import { startDev } from "./dev.mjs";
 const ADMIN = { email: "admin@example.com", password: "plum violin harbour" };
 const dev = await startDev(ADMIN);
 after(dev.stop);
-const { buy, call, confirmEmail, createPerson, eventually, newEmail, PASSWORD } = await import("./cluster.mjs");
+const { asStaff, buy, call, confirmEmail, createPerson, eventually, newEmail, PASSWORD } = await import("./cluster.mjs");
 const { logIn } = await import("./devices.mjs");
-const { assertAccessible, DESKTOP, heading, PHONE, press, scenario } = await import("./harness.mjs");
+const { assertAccessible, DESKTOP, heading, PHONE, press, scan, scenario } = await import("./harness.mjs");
 
 const DAY = new Date(Date.now() + 30 * 86_400_000).toISOString().slice(0, 10);
 const demoFile = (path) => fileURLToPath(new URL(`../../demo/${path}`, import.meta.url));
@@ -386,6 +387,61 @@ scenario("a colleague joins as a seller, and then manages all events as a coordi
   await other.getByRole("link", { name: "Quartets" }).waitFor();
   await press(other, "The Tempest");
   await see(other, "Gross");
+});
+
+/** Sends the login form, with a code if there is one, and does not wait for the outcome. */
+async function tryLogIn(page, { email }, code) {
+  await page.goto("/login");
+  for (const [name, value] of Object.entries({ email, password: PASSWORD })) await fill(page, name, value);
+  await press(page, "Log in");
+  if (!code) return;
+  await fill(page, "code", code);
+  await press(page, "Log in");
+}
+
+async function useSecondFactor(device) {
+  const colleague = await createPerson();
+  await confirmEmail(colleague);
+  await asStaff("POST", "/staff", { email: colleague.email, role: "coordinator" });
+  const page = await device();
+  await logIn(page, colleague, "/account");
+  await page.fill("#setting-factor [name=current]", PASSWORD);
+  await press(page, "Set up a second factor");
+  const key = new URL(await scan(page, ".qr")).searchParams.get("secret");
+  assert.equal((await page.innerText(".factor-key code")).replaceAll(" ", ""), key);
+  await assertAccessible(page);
+  const codeAt = (time) => execFileSync("oathtool", ["--totp", "--base32", "--now", time, key], { encoding: "utf8" }).trim();
+  await fill(page, "code", codeAt("now"));
+  await press(page, "Turn on");
+  await see(page, "Your second factor is on.");
+  await press(page, "Log out");
+  await page.waitForURL("/");
+
+  // The enrolment has used up this time step, and nodes also accept the next one.
+  const code = codeAt("30 seconds");
+  await tryLogIn(page, colleague, code);
+  await page.getByRole("link", { name: "The Tempest" }).waitFor();
+  const other = await device({ ...PHONE, baseURL: dev.nodes[1].url });
+  await tryLogIn(other, colleague, code);
+  await see(other, "This code is wrong or already used.");
+
+  const admin = await open(device, "/console/team");
+  await fill(admin, "address", colleague.email);
+  await press(admin, "Find account");
+  const confirm = async (name) => {
+    await admin.locator("section").getByRole("button", { name, exact: true }).click();
+    await admin.locator("dialog .button").click();
+    await closed(admin);
+  };
+  for (const name of ["Remove factor", "Suspend"]) await confirm(name);
+  await tryLogIn(other, colleague);
+  await see(other, "This account is suspended.");
+  await confirm("Unsuspend");
+  await logIn(other, colleague, "/console");
+}
+
+scenario("a code from oathtool logs in once; an admin removes the factor and suspends the account", useSecondFactor, {
+  skip: spawnSync("oathtool", ["--version"]).error && "install oathtool",
 });
 
 scenario("with two of three nodes stopped, Cluster opens on the third and says so", async (device) => {

@@ -21,8 +21,8 @@ after(async () => (await browser)?.close());
  * A test whose body gets `device(options)`, which opens a page in a new browser profile. The test fails on any error in a page or its
  * console, such as a missing text or something that the content security policy refuses.
  */
-export function scenario(name, body) {
-  test(name, async () => {
+export function scenario(name, body, testOptions = {}) {
+  test(name, testOptions, async () => {
     const [pages, complaints] = [[], []];
     const device = async (options) => {
       const page = await openPage(await (browser ??= launch()), options);
@@ -76,8 +76,8 @@ export const press = (page, name) =>
   page.locator("main, dialog").getByText(name, { exact: true }).and(page.locator("a, button")).last().click();
 
 /** What a scanner reads from the screen. */
-export async function scan(page) {
-  await page.locator(".pass:not([aria-hidden=true]) .code svg").waitFor();
+export async function scan(page, code = ".pass:not([aria-hidden=true]) .code svg") {
+  await page.locator(code).waitFor();
   const { data, width, height } = PNG.sync.read(await page.screenshot());
   return jsQR(new Uint8ClampedArray(data), width, height)?.data;
 }

@@ -41,6 +41,15 @@ test("a definite refusal is not retried", async () => {
   assert.deepEqual([error.code, error.unknown, error.problem.conflicts[0].index, calls.length], ["seat_unavailable", false, 3, 1]);
 });
 
+test("neither a wrong code nor a payment after too many declines is sent again", async () => {
+  for (const [code, status] of Object.entries({ wrong_code: 401, second_factor_required: 401, too_many_declines: 429 })) {
+    const { api, calls } = scripted([status, { code }, { "Retry-After": "1" }]);
+    api.renew = async () => true;
+    await assert.rejects(api.post("/x", {}), { code, unknown: false });
+    assert.equal(calls.length, 1);
+  }
+});
+
 test("after the last attempt, the error says whether the request may have taken effect", async () => {
   const lost = [...Array(4)].map(() => new TypeError("lost"));
   assert.equal(

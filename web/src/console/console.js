@@ -3,12 +3,13 @@
 import { loginUrl } from "../shared/router.js";
 import { session, site, useUser } from "../shared/shop.js";
 import { chooseLanguage, language, LANGUAGES, t } from "../shared/texts.js";
+import { Lazy } from "../shared/ui.js";
 import { html } from "../vendor/preact.js";
 import { Cluster } from "./cluster.js";
 import { Editor } from "./editor.js";
 import { OneEvent } from "./event.js";
 import { Events } from "./events.js";
-import { Head } from "./parts.js";
+import { Head, Section } from "./parts.js";
 import { Team } from "./team.js";
 import { Venues } from "./venues.js";
 
@@ -25,14 +26,16 @@ const PAGES = /** @type {const} */ ({ events: "seller", venues: "coordinator", t
 export default function Console({ params }) {
   const user = useUser();
   const [page, id, tab, item] = (params.path ?? "").split("/");
+  const needsFactor = user?.second_factor === "required";
   const allowed = Object.entries(PAGES)
-    .filter(([, role]) => session.hasRole(role))
+    .filter(([, role]) => !needsFactor && session.hasRole(role))
     .map(([name]) => name);
   const pages = Object.keys(PAGES).filter((name) => allowed.includes(name) || (name === "cluster" && page === name));
   const current = pages.includes(page) ? page : "events";
   const content = () => {
     if (page === "cluster") return html`<${Cluster} isOperator=${allowed.includes("cluster")} />`;
     if (!session.isStaff) return html`<${StaffOnly} />`;
+    if (needsFactor) return html`<${FactorFirst} />`;
     if (page === "e" && id) return html`<${OneEvent} id=${id} tab=${tab} item=${item} />`;
     if (!session.hasRole("coordinator")) return html`<${Events} />`;
     return html`<${{ new: Editor, venues: Venues, team: Team }[page] ?? Events} />`;
@@ -56,6 +59,13 @@ export default function Console({ params }) {
     </header>
     <main id="main" tabindex="-1" key=${user?.id}>${content()}</main>
   </div>`;
+}
+
+function FactorFirst() {
+  return html`<${Head} title=${t("c-factor-first")} />
+    <${Section} title=${t("c-factor")} text=${t("c-factor-first-text")}>
+      <${Lazy} load=${() => import("../shop/account/second-factor.js")} name="Enrolment" />
+    <//>`;
 }
 
 function StaffOnly() {

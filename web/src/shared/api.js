@@ -102,6 +102,9 @@ function parse(text, mustParse) {
 /** No attempt starts later than this after the first, in milliseconds. By then, the user deserves to know what is wrong. */
 const PATIENCE = 12_000;
 
+/** With these codes, a 401 is about what the user typed, not about the access token. */
+const WRONG_INPUT = ["bad_credentials", "second_factor_required", "wrong_code"];
+
 const isOffline = () => globalThis.navigator?.onLine === false;
 
 const sleep = (/** @type {number} */ ms) => new Promise((done) => setTimeout(done, ms));
@@ -175,7 +178,7 @@ export class Api {
       const { response, problem } = await this.once(method, path, options);
       if (response?.ok) return problem;
       const status = response?.status ?? 0;
-      const stale = status === 401 && problem?.code !== "bad_credentials" && path !== "/session/refresh";
+      const stale = status === 401 && !WRONG_INPUT.includes(problem?.code) && path !== "/session/refresh";
       if (stale && !renewed && this.renew && (renewed = await this.renew())) continue;
       const code = problem?.code ?? (status === 0 ? "network" : String(status));
       const again = status === 0 || [429, 502, 503, 504].includes(status);

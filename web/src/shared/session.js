@@ -83,9 +83,14 @@ export class Session {
     this.set(answer.user);
   }
 
-  /** @param {string} email @param {string} password */
-  async logIn(email, password) {
-    this.enter(await this.api.post("/session", { email, password }));
+  /** @param {string} email @param {string} password @param {string} [code] of the second factor */
+  async logIn(email, password, code) {
+    this.enter(await this.api.post("/session", { email, password, code: code?.replace(/\s/g, "") }));
+  }
+
+  /** Turns the second factor on, which logs out all other devices. @param {string} code */
+  async confirmSecondFactor(code) {
+    this.enter(await this.api.post("/user/totp/confirm", { code: code.replace(/\s/g, "") }));
   }
 
   /** Starts a guest session. Each attempt counts towards the few e-mails that an address may get. @param {string} email @param {string} [name] */

@@ -4,7 +4,7 @@ import { shortDate } from "../shared/format.js";
 import { loginUrl, navigate } from "../shared/router.js";
 import { api, session, useGet, useTitle, useUser } from "../shared/shop.js";
 import { t } from "../shared/texts.js";
-import { announce, Dialog, download, Failure, Form, useAction } from "../shared/ui.js";
+import { announce, Dialog, download, Failure, Form, Lazy, useAction } from "../shared/ui.js";
 import { html, useState } from "../vendor/preact.js";
 import { CurrentPasswordField, EmailField, FormPage, NameField, NewPasswordField } from "./account/fields.js";
 import { isLink, LinkPage } from "./account/links.js";
@@ -56,6 +56,7 @@ function Settings({ user }) {
       <button type="button" class="button" aria-disabled=${here.isBusy} onClick=${logOut}>${t("log-out")}</button>
       <${Failure} error=${here.error} />
     </div>
+    ${(session.hasRole("gate") || user.second_factor === "enabled") && html`<${SecondFactor} state=${user.second_factor} />`}
     <${Setting} name="name">
       <${Form} outline submit=${t("change-name")} send=${rename}><${NameField} defaultValue=${user.name} /><//>
     <//>
@@ -74,6 +75,16 @@ function Settings({ user }) {
 /** @param {{name: string, children: import("../vendor/preact.js").ComponentChildren}} props */
 const Setting = ({ name, children }) =>
   html`<section class="setting" id="setting-${name}"><div><h2>${t(`setting-${name}`)}</h2><p>${t(`setting-${name}-text`)}</p></div><div>${children}</div></section>`;
+
+/** @param {{state: Schema<"Account">["second_factor"]}} props */
+function SecondFactor({ state }) {
+  if (state === "enabled")
+    return html`<${Setting} name="factor"><p class="notice good">${t("factor-on")}</p><p>${t("factor-lost")}</p><//>`;
+  return html`<${Setting} name="factor">
+    ${state === "required" && html`<p class="notice">${t("factor-required")}</p>`}
+    <${Lazy} load=${() => import("./account/second-factor.js")} name="Enrolment" />
+  <//>`;
+}
 
 function Export() {
   const { isBusy, error, run } = useAction();

@@ -1,13 +1,13 @@
 // The door of an event: access for stewards' phones, the counts of each gate, and conflicts between offline scans.
 
 import { count, shortDate } from "../../shared/format.js";
+import { QrCode } from "../../shared/qr.js";
 import { t } from "../../shared/texts.js";
 import { Dialog, Failure } from "../../shared/ui.js";
 import { html, useState } from "../../vendor/preact.js";
 import { read, useRead, write } from "../data.js";
 import { navigate } from "../../shared/router.js";
 import { Action, Ask, Fields, Figures, Input, Section, Table } from "../parts.js";
-import { QrCode } from "./print.js";
 
 /** @import { Schema } from "../../types.js" */
 

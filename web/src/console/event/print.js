@@ -1,9 +1,9 @@
-// Tickets on paper, through the browser's print view, and the QR codes of tickets and gates.
+// Tickets on paper, through the browser's print view.
 
 import { longDate, money, timeOf, venueText } from "../../shared/format.js";
+import { QrCode } from "../../shared/qr.js";
 import { t } from "../../shared/texts.js";
 import { html, render } from "../../vendor/preact.js";
-import { encodeQR } from "../../vendor/qr.js";
 import { placesText, sectionText } from "../../shared/sale/parts.js";
 import { write } from "../data.js";
 
@@ -12,15 +12,6 @@ import { write } from "../data.js";
 /** `Stalls, Row 6, seat 14`, or the name of an area. @param {{seat?: Schema<"Seat">, area?: Schema<"Area">}} ticket */
 export const placeOf = ({ seat, area }) =>
   seat ? `${sectionText(seat.section ?? "")}, ${placesText([{ ...seat, seat: seat.name ?? seat.seat }])}` : (area?.area ?? "");
-
-/** @param {{text: string, label: string}} props */
-export function QrCode({ text, label }) {
-  const rows = encodeQR(text, "raw", { ecc: "medium", border: 4 });
-  const path = rows.map((row, y) => row.map((isDark, x) => (isDark ? `M${x} ${y}h1v1h-1z` : "")).join("")).join("");
-  return html`<svg class="qr" viewBox="0 0 ${rows.length} ${rows.length}" role="img" aria-label=${label} shape-rendering="crispEdges">
-    <rect width="100%" height="100%" fill="#fff" /><path d=${path} fill="#000" />
-  </svg>`;
-}
 
 /** Opens the print view with the valid tickets of an order. @param {FullEvent} event @param {{id: string, receipt?: number}} order */
 export async function printTickets(event, order) {

@@ -58,7 +58,8 @@ const LINKS = {
     fields: [NameField, EmailField, NewPasswordField],
     send: async ({ name, email, password }, token) => {
       await api.post("/admin/claim", { token, name, email, password });
-      await session.logIn(email, password);
+      // The link is used up. If this fails, the console offers the login, which can also ask for a second factor.
+      await session.logIn(email, password).catch(() => {});
       navigate("/console", { replace: true });
     },
   },

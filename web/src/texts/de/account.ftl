@@ -8,11 +8,26 @@ logged-in-as = Angemeldet als { $email }
 new-password = Neues Passwort
 current-password = Aktuelles Passwort
 password-hint = Mindestens 8 Zeichen. Drei zufällige Wörter eignen sich gut.
+factor-code = Code
+factor-code-hint = Die 6 Ziffern aus deiner Authenticator-App.
+factor-lost = Handy verloren oder gewechselt? Bitte einen Admin, deinen zweiten Faktor zu entfernen.
+error-second_factor_required = Melde dich mit deinem Passwort und dem Code aus deiner Authenticator-App an.
+error-wrong_code = Dieser Code ist falsch oder schon benutzt. Gib den nächsten ein, den deine App zeigt.
 
 ## The account
 
 your-account = Dein Konto
 log-in-first = Melde dich an, um dein Konto zu verwalten.
+setting-factor = Zweiter Faktor
+setting-factor-text = Damit braucht jede Anmeldung auch einen Code aus einer Authenticator-App auf deinem Handy.
+factor-required = Du brauchst ihn für die Konsole.
+factor-begin = Zweiten Faktor einrichten
+factor-scan = Scanne das mit deiner Authenticator-App, oder tippe dort den Schlüssel ein.
+factor-qr = QR-Code für die Authenticator-App
+factor-open = App auf diesem Gerät öffnen
+factor-effects = Das meldet deine anderen Geräte ab, beendet deine API-Schlüssel und pausiert deine Webhooks, bis du sie neu speicherst.
+factor-confirm = Einschalten
+factor-on = Dein zweiter Faktor ist eingeschaltet.
 setting-name = Name
 setting-name-text = Der Name, unter dem du Tickets kaufst.
 change-name = Namen ändern
@@ -88,4 +103,4 @@ join-done = Die Tickets sind in deinem Konto.
 claim-title = Erstes Admin-Konto erstellen
 claim-text = Dieser Cluster hat noch keinen Admin. Der Link funktioniert einmal.
 claim-submit = Admin-Konto erstellen
-claim-done = Das Konto ist bereit, und du bist angemeldet.
+claim-done = Das Konto ist angelegt.

@@ -126,6 +126,24 @@ c-add-colleague = Jemanden aufnehmen
 c-add-colleague-text = Die Person erstellt zuerst ein Konto unter { $url } und bestätigt unter Konto ihre Adresse. Am Einlass braucht niemand ein Konto.
 c-give-access = Zugang geben
 c-colleague-added = { $email } hat ab der nächsten Anmeldung Zugang.
+c-login = Anmeldung mit
+c-factor = Zweiter Faktor
+c-factor-enabled = Passwort und zweitem Faktor
+c-factor-none = Passwort
+c-factor-required = Zweiter Faktor fehlt
+c-factor-first = Schütze dein Konto
+c-factor-first-text = Für deine Rolle reicht ein Passwort nicht. Verbinde eine Authenticator-App auf deinem Handy, dann öffnet sich die Konsole.
+c-remove-factor = Faktor entfernen
+c-remove-factor-text = Wer das Passwort von { $email } kennt, kann sich dann anmelden und einen neuen zweiten Faktor einrichten. Prüfe persönlich oder am Telefon, ob die Bitte echt ist.
+c-suspended = Gesperrt
+c-suspend = Sperren
+c-suspend-text = { $email } kann sich nicht mehr anmelden. Die Sitzungen und API-Schlüssel des Kontos enden.
+c-unsuspend = Entsperren
+c-unsuspend-text = { $email } kann sich wieder anmelden.
+c-find-account = Ein Konto sperren
+c-find-account-text = Finde ein beliebiges Konto über seine Adresse, um es zu sperren oder zu entsperren.
+c-find = Konto suchen
+c-no-account = Kein Konto hat diese Adresse.
 
 ## Cluster
 

@@ -101,6 +101,7 @@ error-rate_limited = Zu viele Anfragen. Warte eine Minute und versuche es noch e
 error-too_soon = Das ging zu schnell. Warte ein paar Sekunden und versuche es noch einmal.
 error-quota_exceeded = Das hast du zu oft gemacht. Versuche es später noch einmal.
 error-bad_credentials = E-Mail oder Passwort stimmt nicht. Versuche es noch einmal oder fordere ein neues Passwort an.
+error-account_suspended = Dieses Konto ist gesperrt. Wende dich an den Veranstalter.
 error-email_taken = Mit dieser E-Mail gibt es schon ein Konto. Melde dich damit an.
 error-email_unconfirmed = Bestätige zuerst deine E-Mail-Adresse. Den Link kannst du in deinem Konto anfordern.
 error-unauthenticated = Melde dich an, um fortzufahren.

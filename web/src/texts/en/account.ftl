@@ -8,11 +8,26 @@ logged-in-as = Logged in as { $email }
 new-password = New password
 current-password = Current password
 password-hint = At least 8 characters. Three unrelated words work well.
+factor-code = Code
+factor-code-hint = The 6 digits that your authenticator app shows.
+factor-lost = Lost or replaced your phone? Ask an admin to remove your second factor.
+error-second_factor_required = Log in with your password and the code from your authenticator app.
+error-wrong_code = This code is wrong or already used. Enter the next one that your app shows.
 
 ## The account
 
 your-account = Your account
 log-in-first = Log in to manage your account.
+setting-factor = Second factor
+setting-factor-text = With it, each login also needs a code from an authenticator app on your phone.
+factor-required = You need it to use the console.
+factor-begin = Set up a second factor
+factor-scan = Scan this with your authenticator app, or type the key into it.
+factor-qr = QR code for the authenticator app
+factor-open = Open an app on this device
+factor-effects = This logs out your other devices, ends your API keys, and pauses your webhooks until you save them again.
+factor-confirm = Turn on
+factor-on = Your second factor is on.
 setting-name = Name
 setting-name-text = The name under which you buy tickets.
 change-name = Change name
@@ -88,4 +103,4 @@ join-done = The tickets are in your account.
 claim-title = Create the first admin account
 claim-text = This cluster has no admin yet. The link works once.
 claim-submit = Create admin account
-claim-done = The account is ready, and you are logged in.
+claim-done = The account is ready.

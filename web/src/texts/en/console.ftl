@@ -126,6 +126,24 @@ c-add-colleague = Add a colleague
 c-add-colleague-text = They first create an account at { $url }, and confirm their address under Account. Stewards at the door need no account.
 c-give-access = Give access
 c-colleague-added = { $email } has access from their next login.
+c-login = Logs in with
+c-factor = Second factor
+c-factor-enabled = Password and second factor
+c-factor-none = Password only
+c-factor-required = Second factor missing
+c-factor-first = Protect your account
+c-factor-first-text = Your role needs more than a password. Connect an authenticator app on your phone, and the console opens.
+c-remove-factor = Remove factor
+c-remove-factor-text = Anyone with the password of { $email } can then log in and set up a new second factor. Check in person or by phone that the owner asked for this.
+c-suspended = Suspended
+c-suspend = Suspend
+c-suspend-text = { $email } can no longer log in. The account’s sessions and API keys end.
+c-unsuspend = Unsuspend
+c-unsuspend-text = { $email } can log in again.
+c-find-account = Suspend an account
+c-find-account-text = Find any account by its address, also a customer’s, to suspend or unsuspend it.
+c-find = Find account
+c-no-account = No account has this address.
 
 ## Cluster
 

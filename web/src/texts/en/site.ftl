@@ -101,6 +101,7 @@ error-rate_limited = Too many requests. Wait a minute and try again.
 error-too_soon = That was too quick. Wait a few seconds and try again.
 error-quota_exceeded = You have done this too often. Try again later.
 error-bad_credentials = Wrong e-mail or password. Try again, or ask for a new password.
+error-account_suspended = This account is suspended. Contact the organiser.
 error-email_taken = An account with this e-mail already exists. Log in instead.
 error-email_unconfirmed = Confirm your e-mail address first. You can ask for the link in your account.
 error-unauthenticated = Log in to continue.
