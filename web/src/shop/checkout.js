@@ -165,11 +165,12 @@ function Payment({ event, hold, checkout, provider }) {
   const offer = isFree ? t("pay-free") : t(bank.link ? "pay-instead" : "pay-total", { total: money(hold.total, { exact: true }) });
   const waiting = { paying: "paying", done: "paying", pending: bank.link ? "" : "pay-waiting" }[String(checkout.phase)];
   return html`<form class="payment" onSubmit=${onSubmit}>
-    ${!checkout.ended && html`<${TicketTypes} event=${event} hold=${hold} checkout=${checkout} isPaying=${isBusy} />`}
     <p class="mail-to">
       <span class="soft">${t("pay-mail")}</span> <b>${user?.email}</b>${" "}
-      ${user?.role === "guest" && html`<button type="button" class="link" onClick=${() => setAsksAddress(true)}>${t("other-address")}</button>`}
+      ${user?.role === "guest" &&
+      html`<button type="button" class="link" onClick=${() => setAsksAddress(true)}>${t("other-address")}</button>`}
     </p>
+    ${!checkout.ended && html`<${TicketTypes} event=${event} hold=${hold} checkout=${checkout} isPaying=${isBusy} />`}
     <div hidden=${isFree}>
       ${payable.current.amount > 0 && name === "stripe" &&
       html`<${StripeCard} publishableKey=${key} total=${payable.current} onReady=${setMethod} />`}

@@ -21,7 +21,13 @@ const limitFields = (promo, currency, zone) => [
     defaultValue: unscaled(promo[name]),
     ...(name === "per_user_max" && { hint: t("c-code-per_user_max-text"), wide: true }),
   })),
-  { name: "budget", label: t("c-code-budget"), unit: currency, defaultValue: unscaled(promo.budget?.amount, decimalsOf(currency)) },
+  {
+    name: "budget",
+    label: t("c-code-budget"),
+    unit: currency,
+    defaultValue: unscaled(promo.budget?.amount, decimalsOf(currency)),
+    wide: true,
+  },
   { name: "from", label: t("c-code-from"), type: "datetime-local", defaultValue: localOf(promo.from, zone) },
   { name: "until", label: t("c-code-until"), type: "datetime-local", defaultValue: localOf(promo.until, zone) },
 ];
