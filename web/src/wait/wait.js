@@ -71,6 +71,7 @@ async function start() {
       }
       $("note").textContent = "";
       if (answer.object) return answer;
+      if (answer.code === "second_factor_required") answer.detail = "Log in to the shop first, then reload this page.";
       const isLong = status === 429 && method === "POST" && after > 60;
       if (isLong || (status >= 400 && status < 500 && status !== 429)) {
         const errors = answer.errors
