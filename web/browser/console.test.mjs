@@ -403,7 +403,7 @@ async function useSecondFactor(device) {
   const colleague = await createPerson();
   await confirmEmail(colleague);
   await asStaff("POST", "/staff", { email: colleague.email, role: "coordinator" });
-  const page = await device();
+  const page = await device({ ...DESKTOP, deviceScaleFactor: 2 });
   await logIn(page, colleague, "/account");
   await page.fill("#setting-factor [name=current]", PASSWORD);
   await press(page, "Set up a second factor");

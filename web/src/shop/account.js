@@ -66,7 +66,7 @@ function Settings({ user }) {
     <${Setting} name="password">
       <${Form} outline submit=${t("change-password")} send=${changePassword}><${CurrentPasswordField} /><${NewPasswordField} /><//>
     <//>
-    <${Setting} name="devices"><${Devices} action=${everywhere} /><//>
+    <${Setting} name="devices"><${Devices} key=${user.second_factor} action=${everywhere} /><//>
     <${Setting} name="export"><${Export} /><//>
     <${Setting} name="erase"><${Erase} send=${erase} /><//>
   </div>`;
