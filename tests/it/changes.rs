@@ -116,7 +116,7 @@ async fn a_killed_leader_leaves_no_gap_and_no_difference() {
 
 /// Checks that a coordinator's webhook received exactly the changes that they can read, in order and byte for byte.
 async fn webhook_took_everything(staff: &Client, receiver: &Receiver, hook: &str, event: &str) {
-    let own = read_all(staff, "type=order.confirmed,ticket.issued").await;
+    let own = read_all(staff, &format!("type=order.confirmed,ticket.issued&event={event}")).await;
     assert_eq!(own.len(), 32, "an order and a ticket for each of 16 seats");
     for line in &own {
         let line = parse(line);

@@ -78,9 +78,13 @@ impl AccountLedger {
     }
 
     fn remove_totp(&mut self, user: UserId, actor: UserId, changes: &mut Vec<Change>) -> Outcome {
+        if user == actor {
+            return Err(wrong("you cannot remove your own second factor: ask another admin, or use `boxoffice token --role admin`"));
+        }
         let at = self.now.at;
         let done = self.change(user, changes, |account| {
             account.totp.take().ok_or_else(|| not_found("second factor"))?;
+            account.demoted_at = at;
             Ok(account.end_access(None, at))
         })?;
         self.add_audit_entry(user, Some(actor), AuditAction::SecondFactorChanged, text(user), "removed");

@@ -6,7 +6,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::SeatLedger;
-use crate::audit::{AuditAction, Trails};
+use super::validate::event_of;
+use crate::audit::{AuditAction, Trail, Trails};
 use crate::command::{ArchiveCommand, Audited, PaymentCommand, QueueCommand, SeatCommand};
 use crate::ids::{EventId, text};
 use crate::model::change::Change;
@@ -30,9 +31,16 @@ impl SeatLedger {
             && !matches!(reply.outcome, SeatOutcome::Rejected(_))
             && let Some((action, object, detail)) = audit_details(&asked.command, &reply.outcome)
         {
-            self.audit.get_mut(action.trail()).push(self.now.at, Some(asked.actor), action, &object, &detail, &asked.address);
+            let trail = if self.is_counter_refund(&asked.command, &reply.outcome) { Trail::Staff } else { action.trail() };
+            self.audit.get_mut(trail).push(self.now.at, Some(asked.actor), action, &object, &detail, &asked.address);
         }
         reply
+    }
+
+    /// A seller can sell and refund without end, which must not displace the decisions of coordinators.
+    fn is_counter_refund(&self, command: &SeatCommand, outcome: &SeatOutcome) -> bool {
+        let SeatOutcome::Voided { order, .. } = outcome else { return false };
+        event_of(command).and_then(|event| self.event(event)?.order_ref(*order)).is_some_and(|order| order.in_person.is_some())
     }
 }
 

@@ -229,6 +229,7 @@ async fn full_backups_stay_on_schedule_after_clocks_were_far_ahead() {
     assert!(first.is_outdated(now_us, DAY_US), "its times are wrong");
     let begins_us = Stored::open(&target, first.backup).await.unwrap().begins_us();
     shop.add(1).await;
+    shop.group(CATALOG).snapshot_now().await.unwrap();
     let cut = shop.cut().await;
     let now_us = cut.read_us;
     let second = chain::make(&target, &about(), target.next_id(now_us / 1000).await.unwrap(), &cut, &reading()).await.unwrap();

@@ -39,6 +39,7 @@ async fn whoever_typed_an_address_sees_nothing_that_its_owner_buys() {
     let link = json!({"token": people::link(cluster(), &email, "guest").await});
     let ada = as_person(&visitor, &visitor.post("/user/guest/open", &link).await.expect(201));
     assert_eq!([shop::tickets(&ada).await.0.len(), shop::tickets(&stranger).await.0.len()], [1, 1], "it may be her other device");
+    assert_eq!(stranger.get("/session").await.expect(200)["data"].as_array().map(Vec::len), Some(1), "he sees her device");
     shop::buy(&ada, &event, 1).await;
     assert_eq!(stranger.get("/user/ticket").await.status, 401);
 }
@@ -64,6 +65,8 @@ async fn a_seller_works_the_counter_and_nothing_else() {
     for (order, action, status) in [(&online, "print", 200), (&online, "refund", 403), (&cash, "refund", 201)] {
         assert_eq!(seller.post(&format!("/order/{}/{action}", id(order)), &json!({})).await.status, status, "{action}");
     }
+    let operator = cluster().client(1, Role::Operator);
+    assert!(entries(&operator, cluster().group_of_event(&event), "done", |entry| entry["target"] == cash["id"]).await.is_empty());
     let export = seller.request("GET", &format!("/event/{event}/order")).header("Accept", "text/csv");
     let _ = seller.send(export).await.expect("a response").problem(403, "forbidden");
 }
@@ -95,6 +98,15 @@ async fn gate_links_end_for_good_with_the_role_of_their_creator() {
         let _ = admin.post(&format!("/user/{}/role", person.id), &json!({"role": role})).await.expect(200);
         assert_eq!(phone.get(&door_list).await.status, 404, "{role}");
     }
+}
+
+#[tokio::test]
+async fn only_another_admin_removes_a_factor_and_that_ends_gate_links() {
+    let (event, (olga, person)) = (tonight().await, people::with_role(cluster(), 1, "admin").await);
+    let ((olga, _), factor) = (people::enrol(&olga).await, format!("/user/{}/totp", person.id));
+    let link = olga.post(&format!("/event/{event}/gate/North/token"), &json!({})).await.expect(201);
+    assert_eq!([olga.delete(&factor).await.status, cluster().client(1, Role::Admin).delete(&factor).await.status], [409, 204]);
+    await_status(&olga.with_token(link["token"].as_str().expect("a token")), &format!("/event/{event}/gate/ticket"), 404).await;
 }
 
 #[tokio::test]

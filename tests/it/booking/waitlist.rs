@@ -21,6 +21,9 @@ async fn a_refunded_ticket_is_offered_to_the_first_person_on_the_list() {
     let wanted = json!({"quantity": 1, "max_price": 3000});
     let _ = ada.post(&path, &wanted).await.problem(409, "wrong_state");
     let order = shop::buy(&buyer(1), &event, 0).await;
+    let (tout, touts_email) = account(1, "tout").await;
+    let _ = tout.post(&path, &wanted).await.expect(200);
+    cluster().json(&["user", "suspend", &touts_email, "-o", "json"]).expect("the account is suspended, and loses its place");
     assert_eq!(ada.post(&path, &wanted).await.expect(200)["position"], 1);
     assert_eq!(ben.post(&path, &wanted).await.expect(200)["position"], 2);
 

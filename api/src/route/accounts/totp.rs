@@ -41,7 +41,8 @@ pub fn routes(routes: &mut Routes) {
         .summary("removeTotp", "Remove the second factor of an account")
         .description("For a lost device. All access to the account ends, and its owner can set up a new factor with the password.")
         .response(204, "The factor is removed.")
-        .header("Boxoffice-Revision", true);
+        .header("Boxoffice-Revision", true)
+        .problems(&[WrongState]);
 }
 
 async fn begin(State(app): State<App>, cx: Context, caller: Caller, Json(body): Json<TotpBody>) -> JsonResult<TotpOut> {

@@ -191,17 +191,22 @@ impl Service {
         if account.role == Role::Guest {
             return Ok(());
         }
-        for group in self.counts.event_groups() {
-            for (event, ..) in self.ask(linearizable(cx), group).waitlists(user).await?.value {
-                let command = SeatCommand::Queue(QueueCommand::LeaveWaitlist { request: new_request(), event, user });
-                self.write_after_reads::<SeatLedger>(cx, group, &command).await?;
-            }
-        }
+        self.leave_all_waitlists(cx, user).await?;
         let webhooks: Vec<_> =
             self.replicas.catalog.read().webhooks().all().filter(|hook| hook.owner == user).map(|hook| hook.id).collect();
         for webhook in webhooks {
             let command = CatalogCommand::Webhook(WebhookCommand::Delete { request: new_request(), webhook });
             self.write_after_reads::<CatalogLedger>(cx, CATALOG, &command).await?;
+        }
+        Ok(())
+    }
+
+    pub(super) async fn leave_all_waitlists(&self, cx: Context, user: UserId) -> BackendResult<()> {
+        for group in self.counts.event_groups() {
+            for (event, ..) in self.ask(linearizable(cx), group).waitlists(user).await?.value {
+                let command = SeatCommand::Queue(QueueCommand::LeaveWaitlist { request: new_request(), event, user });
+                self.write_after_reads::<SeatLedger>(cx, group, &command).await?;
+            }
         }
         Ok(())
     }

@@ -2,7 +2,7 @@
 
 use boxoffice_api::backend::{
     BackendResult, Caller, Context, Failure, Freshness, Grant, OpenedSession, Read, SessionView, TokenStatus, Visitor, WriteContext,
-    Written,
+    Written, unproved_session,
 };
 use boxoffice_api::wire::{Rfc3339, Text};
 use boxoffice_ledger::accounts::{Account, Session};
@@ -111,13 +111,15 @@ impl Service {
         let current = cx.grant.and_then(|grant| grant.session);
         Ok(self.ask_user(cx, user).account(user).await?.map(|(account, now)| {
             let Some(Account { sessions, role, .. }) = account else { return Vec::new() };
-            sessions.iter().rev().filter(|session| now.at < session.expires_at(role)).map(|session| view(session, role, current)).collect()
+            let open = sessions.iter().rev().filter(|session| now.at < session.expires_at(role));
+            open.filter(|session| is_visible(cx, session.id)).map(|session| view(session, role, current)).collect()
         }))
     }
 
     /// Ends one session.
     pub(super) async fn end_session(&self, cx: Context, user: UserId, session: SessionId) -> BackendResult<Written<()>> {
-        let select = |account: Account, _| account.sessions.iter().any(|known| known.id == session).then_some(());
+        let select =
+            |account: Account, _| account.sessions.iter().any(|known| known.id == session && is_visible(cx, session)).then_some(());
         self.find_in_account(cx, user, select).await?.ok_or(Failure::NotFound("session"))?;
         let command = AccountCommand::Session { user, command: SessionCommand::End { session } };
         let applied = self.write_account(cx, user, &command).await?;
@@ -190,4 +192,9 @@ fn view(session: &Session, role: Role, current: Option<SessionId>) -> SessionVie
         user_agent: session.agent.clone(),
         current: current == Some(session.id),
     }
+}
+
+/// Whoever typed a guest's address must not learn the device and network address with which its owner opened the e-mail.
+fn is_visible(cx: Context, session: SessionId) -> bool {
+    cx.grant.is_none_or(|grant| grant.session == Some(session) || grant.session != Some(unproved_session(grant.caller.user)))
 }

@@ -40,7 +40,15 @@ impl Team for Service {
 
     async fn suspend(&self, write: WriteContext, user: UserId, is_suspended: bool) -> BackendResult<Written<Account>> {
         let command = AccessCommand::Suspend { request: write.request, actor: write.caller.user, is_suspended };
-        self.change_access(write.cx, write.caller, user, AccountCommand::Access { user, command }).await
+        let done = self.change_access(write.cx, write.caller, user, AccountCommand::Access { user, command }).await?;
+        // It could not pay for an offer. An event group without a quorum must not prevent a suspension.
+        if is_suspended
+            && !done.replayed
+            && let Err(failure) = self.leave_all_waitlists(write.cx, user).await
+        {
+            tracing::warn!(%user, ?failure, "a suspended account may still be on waiting lists, suspend it again");
+        }
+        Ok(done)
     }
 
     async fn set_staff_role(&self, write: WriteContext, email: &str, role: Role) -> BackendResult<Written<Account>> {
