@@ -59,7 +59,9 @@ fn a_node_that_is_reverted_with_its_memory_sells_no_seat_twice() {
         String::from_utf8_lossy(&output.stdout).contains("sold before the revert: true, after it: true")
     };
     let seeds = (1..).filter(|seed| Options::draw(*seed, 1).revert).take(20);
-    let seed = seeds.map(|seed| seed.to_string()).find(sells_twice_if_unnoticed).expect("a seed that sells twice");
-    let text = simulate(&["--seed", &seed, "--secs", "1"]);
+    let mut runs =
+        seeds.map(|seed| seed.to_string()).filter(sells_twice_if_unnoticed).map(|seed| simulate(&["--seed", &seed, "--secs", "1"]));
+    // A stand-in that lacks an entry which was sent but not yet written is refused before the first sale.
+    let text = runs.find(|text| text.contains("sold before the revert: true")).expect("a seed that sells twice");
     assert!(text.contains("sold before the revert: true, after it: false"), "{text}");
 }

@@ -275,8 +275,9 @@ fn agrees(first: &Done, second: &Done) -> bool {
 async fn attempt(world: &World, rng: &Rng, intent: &Intent, node: u64) -> Option<BackendResult<(Done, Revision)>> {
     let (cx, intent) = (context(rng, Freshness::Local), intent.clone());
     let response = world.ask(node, |backend| async move { perform(backend.as_ref(), cx, intent).await }).await;
-    // The response may be lost.
-    response.filter(|_| !rng.per_mille(20))
+    // "Not found" comes from a linearizable read, so it has the exception of `World::read`. Any response may be lost.
+    let may_be_stale = matches!(response, Some(Err(Failure::NotFound(_)))) && world.has_reverted_node();
+    response.filter(|_| !rng.per_mille(20) && !may_be_stale)
 }
 
 /// Executes a request at a node.

@@ -253,9 +253,13 @@ impl World {
         T: Send + 'static,
         F: Future<Output = T> + Send + 'static,
     {
-        let may_be_stale = || self.reverted.lock().is_some_and(|reverted| self.live.lock().contains_key(&reverted));
-        let (was_stale, read) = (may_be_stale(), self.ask(node, call).await);
-        read.filter(|_| !was_stale && !may_be_stale())
+        let (was_stale, read) = (self.has_reverted_node(), self.ask(node, call).await);
+        read.filter(|_| !was_stale && !self.has_reverted_node())
+    }
+
+    /// Whether a reverted node or its stand-in is running, so that linearizable reads may be stale.
+    pub fn has_reverted_node(&self) -> bool {
+        self.reverted.lock().is_some_and(|reverted| self.live.lock().contains_key(&reverted))
     }
 
     async fn start_on(&self, node: u64, disk: SimDisk, resumed_boot: Option<(u64, u64)>) -> anyhow::Result<()> {
