@@ -1,7 +1,9 @@
 //! When leadership moves, and when it must not.
 
+use std::time::Duration;
+
 use boxoffice_cluster_config::ids::NodeId;
-use tokio::time::Instant;
+use tokio::time::{Instant, timeout};
 
 use super::cluster::{Cluster, SOON, eventually, quick};
 use crate::error::TransferError;
@@ -44,12 +46,12 @@ async fn writes_do_not_wait_for_a_target_that_is_behind() {
     }
     let (leader, begun) = (cluster.group(1, 0), Instant::now());
     let two_writes = async || cluster.add(1, 0, 1).await.and(cluster.add(1, 0, 1).await);
-    // On a machine that stalls, the transfer can give up first.
+    // Writes that were held could still slip in just before the transfer gives up. A machine that stalls gets further tries.
     loop {
         tokio::select! {
             biased;
             result = leader.transfer_leader(NodeId(3)) => assert_eq!(result, Err(TransferError::TargetBehind)),
-            Ok(_) = two_writes() => break,
+            Ok(Ok(_)) = timeout(Duration::from_millis(300), two_writes()) => break,
         }
         assert!(begun.elapsed() < SOON / 4, "no write passes during a transfer");
     }
