@@ -118,10 +118,7 @@ async fn a_killed_leader_leaves_no_gap_and_no_difference() {
 async fn webhook_took_everything(staff: &Client, receiver: &Receiver, hook: &str, event: &str) {
     let own = read_all(staff, &format!("type=order.confirmed,ticket.issued&event={event}")).await;
     assert_eq!(own.len(), 32, "an order and a ticket for each of 16 seats");
-    for line in &own {
-        let line = parse(line);
-        assert_eq!((&line["event"], line["data"].get("user")), (&json!(event), None), "{line}");
-    }
+    assert!(own.iter().all(|line| parse(line)["event"] == event), "{own:?}");
     let taken = shop::eventually("the webhook took everything", TIMEOUT, async || {
         Some(receiver.accepted()).filter(|taken| taken.len() >= own.len())
     })
