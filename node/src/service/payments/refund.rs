@@ -93,6 +93,7 @@ impl Service {
         let (event, order, id) = (open.event, open.order, open.refund.id);
         let reports = self.payments.provider.refunds(&open.reference).await?;
         let is_sent = reports.iter().any(|report| report.refund == Some(id));
+        let has_foreign = reports.iter().any(|report| report.refund.is_none() && report.state != RefundState::Failed);
         self.record_refunds(event, order, reports).await?;
         // The refund may have shrunk or ended meanwhile, also under another leader.
         self.barrier(context_of_system(), self.event_group(event)).await.map_err(|_| NoResponse)?;
@@ -108,6 +109,8 @@ impl Service {
         };
         crash_point!("payment.after_refund_sent");
         match sent {
+            // Together with a refund at the provider, this one may void all tickets. The other one may have failed since it was listed.
+            Refunding::Created(_) if has_foreign => self.sync_refunds(event, order, reference).await.map(|()| StepOutcome::Moved),
             Refunding::Created(report) => self.record_refunds(event, order, vec![report]).await.map(|()| StepOutcome::Moved),
             Refunding::Undecided => Ok(StepOutcome::Waits),
             Refunding::Refused(code) => {
