@@ -45,7 +45,7 @@ impl Guests for Service {
             return Err(Failure::LinkExpired);
         }
         let session = SessionId::new(new_id::now_ms(), account.id.slot(), new_id::entropy());
-        // Whoever typed the address can list the sessions, and must not learn where its owner is.
+        // A stranger may have created this guest, so the session does not record where the owner of the address is.
         self.guest_session(cx, self.account_view(&account), session, Visitor::default()).await
     }
 

@@ -194,7 +194,7 @@ fn view(session: &Session, role: Role, current: Option<SessionId>) -> SessionVie
     }
 }
 
-/// Whoever typed a guest's address must not learn the device and network address with which its owner opened the e-mail.
+/// The session that created a guest may be a stranger's, so it cannot list or end the sessions from the mailed link.
 fn is_visible(cx: Context, session: SessionId) -> bool {
     cx.grant.is_none_or(|grant| grant.session == Some(session) || grant.session != Some(unproved_session(grant.caller.user)))
 }
