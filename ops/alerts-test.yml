@@ -56,7 +56,7 @@ tests:
   - {series: 'boxoffice_payment_requests_total{instance="n1",result="no_response"}', values: '0+1x150'}
   - {series: 'boxoffice_payments_open_age_seconds{instance="n1",kind="capture"}', values: '1x30 0+60x120'}
   - {series: 'boxoffice_payments_open_age_seconds{instance="n1",kind="pending_refund"}', values: '86400+60x150'}
-  - {series: 'boxoffice_payment_events_age_seconds{instance="n1"}', values: '60x30 0+60x120'}
+  - {series: 'boxoffice_payment_events_age_seconds{instance="n1"}', values: '600x30 900+60x120'}
   - {series: 'boxoffice_payment_webhooks_total{instance="n1",result="ok"}', values: '0+5x30 150x120'}
   - {series: 'boxoffice_payment_webhooks_total{instance="n1",result="bad_signature"}', values: '0x150'}
   - {series: 'boxoffice_payment_events_total{instance="n1"}', values: '0+5x150'}
@@ -93,7 +93,7 @@ tests:
     eval_time: 120m
     exp_alerts:
     - exp_labels: {severity: warn}
-      exp_annotations: {summary: "the payment provider's events have not been read for 10 minutes"}
+      exp_annotations: {summary: "the payment provider's events have not been read for 25 minutes"}
   - {alertname: BoxofficePaymentWebhooks, eval_time: 29m}
   - alertname: BoxofficePaymentWebhooks
     eval_time: 120m

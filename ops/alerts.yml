@@ -181,11 +181,11 @@ groups:
     annotations:
       summary: "a {{ $labels.kind }} has been open for too long"
   - alert: BoxofficePaymentEvents
-    expr: max(boxoffice_payment_events_age_seconds) > 600
+    expr: max(boxoffice_payment_events_age_seconds) > 1500
     labels:
       severity: warn
     annotations:
-      summary: "the payment provider's events have not been read for 10 minutes"
+      summary: "the payment provider's events have not been read for 25 minutes"
   - alert: BoxofficePaymentWebhooks
     expr: >
       sum(increase(boxoffice_payment_webhooks_total{result!="ok"}[1h]))

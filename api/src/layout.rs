@@ -2,12 +2,13 @@
 //! event.
 
 use std::ops::Range;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use boxoffice_ledger::ids::{EventId, PlanHash};
 use boxoffice_ledger::model::plan::{AreaIndex, Plan, PlanIndex, Row, Seat, SeatIndex, Section, SectionIndex};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::Rejection;
+use bytes::Bytes;
 
 use crate::backend::{Backend, BackendResult, Context, Failure, Freshness};
 use crate::cache::Cache;
@@ -22,6 +23,8 @@ pub struct Layout {
     /// The hash of its content.
     pub hash: PlanHash,
     index: PlanIndex,
+    /// Its plain and its compact JSON, once a client has asked for them.
+    pub json: [OnceLock<Bytes>; 2],
 }
 
 /// A seat with its section and row.
@@ -35,7 +38,7 @@ pub struct LocatedSeat<'a> {
 impl Layout {
     /// Indexes a plan.
     pub fn new(hash: PlanHash, plan: &Arc<Plan>) -> Self {
-        Self { hash, index: PlanIndex::new(Arc::clone(plan)) }
+        Self { hash, index: PlanIndex::new(Arc::clone(plan)), json: Default::default() }
     }
 
     pub fn plan(&self) -> &Plan {

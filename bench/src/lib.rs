@@ -1,7 +1,7 @@
 //! `boxoffice bench book`: sells all seats of an event on a running cluster. Reports speed and cost, and checks the result. The method:
 //!
-//! - The event is free by default, so a sale is two durable commits: hold and pay (`--payment test` goes through the test provider
-//!   instead). A share of the attempts asks for seats that are sold and must be refused.
+//! - The event is free by default, so a sale is two durable commits: hold and pay (`bench purchase` pays as the shop does).
+//!   A share of the attempts asks for seats that are sold and must be refused.
 //! - The tokens of buyers are signed with the cluster's secret, so hashing passwords is not measured. Rate limits stay on: the generator's
 //!   address must be in `limits.exempt`, and `user_per_minute` must allow the load.
 //! - Closed loop: each client starts its next attempt when the last one is complete. Open loop: attempts start on schedule, and latency
@@ -16,7 +16,10 @@ pub mod booking;
 pub mod compare;
 pub mod http;
 pub mod live;
+pub mod mail_server;
 pub mod mix;
+mod provider;
+mod purchase;
 pub mod read;
 pub mod records;
 pub mod rush;
@@ -54,6 +57,9 @@ pub struct BenchArgs {
 
 #[derive(Subcommand, Debug)]
 enum Benchmark {
+    /// Start a cluster, and let guests buy as in the shop: from the event's page to the e-mail with their tickets.
+    #[command(after_help = "Example:\n  boxoffice bench purchase --orders 1500 --rate 50 --stripe-limits")]
+    Purchase(purchase::PurchaseArgs),
     /// Sell every seat of an event, one seat for each booking.
     #[command(after_help = "Example:\n  boxoffice bench book --config node.toml --seats 50000 --clients 64,256")]
     Book(BookArgs),
@@ -91,12 +97,6 @@ enum Loop {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-enum PaymentKind {
-    Free,
-    Test,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum PricingKind {
     Fixed,
     Demand,
@@ -128,9 +128,6 @@ struct BookArgs {
     /// Attempts per second in the open loop.
     #[arg(long, default_value_t = 2000.0)]
     rate: f64,
-    /// A free event, or one paid through the test provider.
-    #[arg(long, value_enum, default_value_t = PaymentKind::Free)]
-    payment: PaymentKind,
     /// Fixed prices, or prices that follow demand (paid through the test provider).
     #[arg(long, value_enum, default_value_t = PricingKind::Fixed)]
     pricing: PricingKind,
@@ -154,23 +151,28 @@ struct BookArgs {
     output: Output,
 }
 
-/// Runs a benchmark. Exit code 8 when the cluster's state differs from the acknowledged results. `start` is for the benchmark that starts
-/// its own clusters.
+/// Runs a benchmark. Exit code 8 when the cluster's state differs from the acknowledged results. `start` is for the benchmarks that start
+/// their own clusters.
 ///
 /// # Errors
 /// When the cluster cannot be reached or prepared.
 pub fn run(args: &BenchArgs, start: scale::Start) -> anyhow::Result<ExitCode> {
     match &args.what {
+        Benchmark::Purchase(args) => purchase::run(args, start).map(exit_code),
         Benchmark::Book(args) => book(args),
         Benchmark::Overload(args) => booking::overload::run(args).map(|()| ExitCode::SUCCESS),
         Benchmark::Read(args) => read::run(args).map(|()| ExitCode::SUCCESS),
         Benchmark::Search(args) => search::run(args).map(|()| ExitCode::SUCCESS),
-        Benchmark::Live(args) => live::run(args).map(|clean| if clean { ExitCode::SUCCESS } else { ExitCode::from(EXIT_VIOLATION) }),
+        Benchmark::Live(args) => live::run(args).map(exit_code),
         Benchmark::Mix(args) => mix::run(args),
         Benchmark::Archive(args) => archive::run(args).map(|()| ExitCode::SUCCESS),
         Benchmark::Records(args) => records::run(args).map(|()| ExitCode::SUCCESS),
         Benchmark::Scale(args) => Ok(scale::run(args, start)),
     }
+}
+
+fn exit_code(is_clean: bool) -> ExitCode {
+    if is_clean { ExitCode::SUCCESS } else { ExitCode::from(EXIT_VIOLATION) }
 }
 
 fn book(args: &BookArgs) -> anyhow::Result<ExitCode> {
@@ -186,15 +188,12 @@ fn book(args: &BookArgs) -> anyhow::Result<ExitCode> {
             Output::Json => println!("{}", run.json()),
         }
     }
-    Ok(if clean { ExitCode::SUCCESS } else { ExitCode::from(EXIT_VIOLATION) })
+    Ok(exit_code(clean))
 }
 
 fn run_once(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &BookArgs, clients: usize) -> anyhow::Result<Run> {
-    let (payment, price) = match (args.payment, args.pricing) {
-        (PaymentKind::Free, PricingKind::Fixed) => ("free", 0),
-        (PaymentKind::Test, _) | (_, PricingKind::Demand) => ("test", 1_000),
-    };
     let moving = args.pricing == PricingKind::Demand;
+    let price = if moving { 1_000 } else { 0 };
     let run = new_id::entropy() as u64;
     let (mut coordinator, mut nodes) = (cluster.clients(Role::Coordinator)?.remove(0), cluster.clients(Role::Operator)?);
     let rate = (args.mode == Loop::Open).then_some(args.rate);
@@ -236,5 +235,5 @@ fn run_once(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &BookArg
     if let Some(path) = &args.record {
         runtime.block_on(booking::prices::record(&cluster.endpoints, coordinator.token(), &event, path))?;
     }
-    Ok(Run { event, clients, rate, payment, tally, delays, cost, own_cpu_us, backups, violations })
+    Ok(Run { event, clients, rate, tally, delays, cost, own_cpu_us, backups, violations })
 }

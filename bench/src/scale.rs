@@ -9,9 +9,10 @@
 
 mod orders;
 mod quota;
-mod work;
+pub(crate) mod work;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
@@ -40,8 +41,18 @@ pub trait OwnCluster {
     fn pids(&self) -> Vec<u32>;
 }
 
-/// Starts a cluster with this number of shards in a new directory, and waits until it is ready.
-pub type Start = fn(&Path, u16) -> anyhow::Result<Box<dyn OwnCluster>>;
+/// What a benchmark asks of its own cluster.
+#[derive(Clone, Copy, Default)]
+pub struct Setup {
+    pub shards: u16,
+    /// The mail server.
+    pub smtp: Option<SocketAddr>,
+    /// Whether the nodes keep to the rate limits of Stripe.
+    pub has_stripe_limits: bool,
+}
+
+/// Starts a cluster in a new directory, and waits until it is ready.
+pub type Start = fn(&Path, Setup) -> anyhow::Result<Box<dyn OwnCluster>>;
 
 #[derive(Args, Debug)]
 pub(crate) struct ScaleArgs {
@@ -78,7 +89,8 @@ fn compare(args: &ScaleArgs, start: Start) -> anyhow::Result<f64> {
         let quota = args.cpu_percent.map(|percent| Quota::new(nodes, percent)).transpose()?;
         let dir = std::env::temp_dir().join(format!("boxoffice-scale-{:016x}", new_id::entropy() as u64));
         eprintln!("starting {nodes} nodes in {} ...", dir.display());
-        let work = start(&dir, nodes / COPIES).and_then(|own| measure(args, own.as_ref(), quota.as_ref()));
+        let work =
+            start(&dir, Setup { shards: nodes / COPIES, ..Setup::default() }).and_then(|own| measure(args, own.as_ref(), quota.as_ref()));
         let work = work.with_context(|| format!("{nodes} nodes, whose files are kept in {}", dir.display()))?;
         std::fs::remove_dir_all(&dir).with_context(|| format!("cannot remove {}", dir.display()))?;
         println!("{}", work.table());

@@ -6,6 +6,7 @@ mod deliveries;
 mod first_sale;
 mod groups;
 mod machine;
+mod on_sale;
 mod payments;
 
 use std::path::PathBuf;
@@ -104,8 +105,7 @@ pub fn run(args: &DoctorArgs) -> anyhow::Result<ExitCode> {
     if let (None, Some(config)) = (&target.token, &config) {
         target = bootstrap::target_of(config, args.connection.named_endpoints(), Duration::ZERO).unwrap_or(target);
     }
-    let payments_max = config.and_then(|config| config.payment.requests_per_second);
-    findings.extend(super::runtime(1)?.block_on(cluster::check_cluster(target, payments_max))?);
+    findings.extend(super::runtime(1)?.block_on(cluster::check_cluster(target, config.as_ref()))?);
     match args.output {
         Output::Table => {
             let row = |found: &Finding| {

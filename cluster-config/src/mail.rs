@@ -16,8 +16,10 @@ pub struct Mail {
     pub smtp_password_file: Option<PathBuf>,
     /// Whether the password may be sent without TLS, such as to a mail server on the same machine.
     pub insecure_password: bool,
-    /// E-mails about orders and changes that each user group can send per minute. Other e-mails do not wait for them.
-    pub emails_per_minute: u32,
+    /// The most connections of each node to the mail server, 1 to 1,000. Each sends one e-mail at a time.
+    pub connections: usize,
+    /// The most e-mails that each node sends per minute, of all kinds together. `None` = as many as the connections allow.
+    pub emails_per_minute: Option<u32>,
     /// The directory for e-mails as `.eml` files if there is no mail server. Default: `mail` in `data_dir`.
     pub dir: Option<PathBuf>,
     /// The sender, such as `tickets@example.net` or `Arena Tickets <tickets@example.net>`. Required with a mail server.
@@ -57,7 +59,8 @@ impl Default for Mail {
             smtp_user: None,
             smtp_password_file: None,
             insecure_password: false,
-            emails_per_minute: 1_000,
+            connections: 20,
+            emails_per_minute: None,
             dir: None,
             from: None,
             reply_to: None,
@@ -111,8 +114,11 @@ impl Mail {
                 found.push(format!("mail.{name} = {text:?}: write name@host, or Name <name@host>"));
             }
         }
-        if self.emails_per_minute == 0 {
-            found.push("mail.emails_per_minute = 0: use at least 1".into());
+        if !(1..=1_000).contains(&self.connections) {
+            found.push("mail.connections: write 1 to 1000".into());
+        }
+        if self.emails_per_minute == Some(0) {
+            found.push("mail.emails_per_minute = 0: use at least 1, or leave it out".into());
         }
         found
     }

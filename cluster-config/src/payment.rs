@@ -47,9 +47,28 @@ pub struct Payment {
     pub return_url: Option<String>,
     /// Time for buyers to confirm a payment at their bank (3-D Secure), in seconds, 1 to 600. Then the attempt is cancelled. `None` = 600.
     pub authentication_timeout_s: Option<u64>,
-    /// The requests per second that the provider accepts from this cluster. The nodes share them equally. `None` = no limit. It must be the
-    /// same on every node.
+    /// The requests per second that the provider accepts from the whole cluster. `None` = 100 for Stripe, and no limit for the
+    /// sandbox. It must be the same on every node.
     pub requests_per_second: Option<u32>,
+    /// The same for each of its endpoints. `None` = 25 for Stripe.
+    pub endpoint_requests_per_second: Option<u32>,
+}
+
+/// The requests per second that a provider accepts; `None` = no limit.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct RateLimits {
+    pub account: Option<u32>,
+    pub endpoint: Option<u32>,
+}
+
+impl RateLimits {
+    /// Those of a live account, unless Stripe has raised them: <https://docs.stripe.com/rate-limits>.
+    pub const STRIPE: Self = Self { account: Some(100), endpoint: Some(25) };
+
+    /// An order with 3-D Secure makes three requests, each to another endpoint. `None` = no limit.
+    pub fn orders_per_second(self) -> Option<f64> {
+        self.account.map(|limit| f64::from(limit) / 3.0).into_iter().chain(self.endpoint.map(f64::from)).reduce(f64::min)
+    }
 }
 
 /// Most webhook secrets at the same time.
@@ -95,10 +114,15 @@ impl Payment {
         if self.authentication_timeout_s.is_some_and(|seconds| !(1..=AUTHENTICATION_TIMEOUT_S_MAX).contains(&seconds)) {
             found.push(format!("payment.authentication_timeout_s: write 1 to {AUTHENTICATION_TIMEOUT_S_MAX} seconds"));
         }
-        if self.requests_per_second == Some(0) {
-            found.push("payment.requests_per_second = 0: write the provider's limit, or leave it out if there is none".into());
+        for (name, limit) in [("requests", self.requests_per_second), ("endpoint_requests", self.endpoint_requests_per_second)] {
+            found.extend((limit == Some(0)).then(|| format!("payment.{name}_per_second = 0: write the provider's limit, or leave it out")));
         }
         found
+    }
+
+    pub fn rate_limits(&self) -> RateLimits {
+        let usual = if self.provider == ProviderKind::Stripe { RateLimits::STRIPE } else { RateLimits::default() };
+        RateLimits { account: self.requests_per_second.or(usual.account), endpoint: self.endpoint_requests_per_second.or(usual.endpoint) }
     }
 
     /// Time for buyers to confirm a payment at their bank, in milliseconds.

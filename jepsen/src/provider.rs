@@ -103,6 +103,13 @@ impl Provider {
         Ok(serde_json::from_str(&self.send(self.http.get(format!("{}/sandbox/counts", self.base))).await?)?)
     }
 
+    /// A confirmation token for a card with these 16 digits, as Stripe.js creates it.
+    pub async fn token(&self, number: &str) -> anyhow::Result<Value> {
+        let form = format!("key=pk_test_sandbox&payment_method_data[card][number]={number}");
+        let created = self.send(self.http.post(format!("{}/v1/confirmation_tokens", self.base)).body(form)).await?;
+        Ok(serde_json::from_str::<Value>(&created)?["id"].take())
+    }
+
     /// Posts to `/sandbox/{what}`.
     pub async fn control(&self, what: &str, body: &Value) -> anyhow::Result<()> {
         self.send(self.http.post(format!("{}/sandbox/{what}", self.base)).json(body)).await.map(drop)

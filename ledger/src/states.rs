@@ -134,6 +134,9 @@ pub enum AttemptState {
     /// The buyer must act at the provider (3-D Secure).
     #[n(5)]
     RequiresAction,
+    /// It waits for its turn, because the provider accepts no more payments at the moment.
+    #[n(6)]
+    Queued,
     /// It was authorized, and the reservation was released.
     #[n(7)]
     Voided,

@@ -42,7 +42,6 @@ use crate::process::secret;
 use crate::queue::beacon::Beacon;
 use crate::queue::join_list::{JoinLists, SharedFiles};
 use crate::replica::Replicas;
-use crate::service::mail::links::LinkRequest;
 use crate::service::workers;
 use crate::service::{self, Service, Sharding};
 use crate::tickets::keys::Keyring;
@@ -92,8 +91,8 @@ async fn start(config: Config, stop: BoxFuture<'static, ()>) -> anyhow::Result<(
         archive_files: Files::of(&config.data_dir),
         order_cache: OrderCache::new(&config.data_dir, config.archive.cache_mib),
     };
-    let (service, asked) = assemble(&config, &secret, outside, replicas, feed, &raft)?;
-    workers::start(&service, asked);
+    let service = assemble(&config, &secret, outside, replicas, feed, &raft)?;
+    workers::start(&service);
 
     let clock = Arc::clone(&service);
     api.clock = Arc::new(move || clock.clock().0);
@@ -137,7 +136,7 @@ pub(crate) struct Dependencies {
     pub order_cache: OrderCache,
 }
 
-/// Creates the service on a running node. Also returns the queue of requested links, for the worker that mails them.
+/// Creates the service on a running node.
 ///
 /// # Errors
 /// When the image store or the mail server's settings are invalid.
@@ -148,15 +147,16 @@ pub(crate) fn assemble(
     replicas: Replicas,
     feed: Arc<Feed>,
     raft: &Arc<RaftNode>,
-) -> anyhow::Result<(Arc<Service>, tokio::sync::mpsc::Receiver<LinkRequest>)> {
+) -> anyhow::Result<Arc<Service>> {
     let standby = replicas.standby();
     let media = Library::open(&config.media, &config.data_dir, standby.clone(), raft.blob_peers(), crate::process::scheduling::cores())?;
     let archive = Arc::new(Archive::new(outside.archive_files, outside.order_cache, raft.blob_peers()));
     let shared_files = SharedFiles { images: Arc::clone(&media), lists: Arc::clone(feed.lists()), archive: Arc::clone(&archive) };
     raft.announce_settings(shared_settings::fingerprints(config, secret));
-    let (links_asked, asked) = tokio::sync::mpsc::channel(service::mail::links_worker::WAITING_MAX);
     let event_groups: Vec<GroupId> = replicas.events.keys().copied().collect();
-    let service = Arc::new(Service {
+    let (beacon, mailer) = (Beacon::new(&config.beacon)?, mail::open(config)?);
+    let service = Arc::new_cyclic(|this| Service {
+        this: Weak::clone(this),
         node: config.node,
         counts: config.groups,
         shard: replicas.shard,
@@ -169,10 +169,10 @@ pub(crate) fn assemble(
         booking: service::booking::State::new(&event_groups),
         payments: service::payments::State::new(outside.provider, outside.pacer, config.payment.bank_time_ms()),
         tickets: service::tickets::State::new(outside.keyring),
-        queue: service::queue::State::new(&event_groups, Beacon::new(&config.beacon)?),
+        queue: service::queue::State::new(&event_groups, beacon),
         catalog: service::catalog::State::new(outside.index),
         accounts: service::accounts::State::new(config, outside.passwords),
-        mail: service::mail::State::new(config, mail::open(config)?, links_asked, standby.clone()),
+        mail: service::mail::State::new(config, mailer, standby.clone()),
         media: service::media::State::new(media),
         changes: service::changes::State::new(secret, outside.webhook_sender, standby),
         archive: service::archive::State::new(archive, config.archive.after_days),
@@ -181,7 +181,8 @@ pub(crate) fn assemble(
     });
     raft.serve_blobs(Arc::downgrade(&service) as Weak<dyn Blobs>);
     raft.calls().serve(Arc::downgrade(&service) as Weak<dyn Holder>);
-    Ok((service, asked))
+    service.payments.pacer().arbiter.get_or_init(|| Arc::downgrade(&service) as Weak<dyn payments::pacer::Arbiter>);
+    Ok(service)
 }
 
 /// Serves until `stop` completes, then shuts down in order: leaderships are handed over before the first connection is closed, so that

@@ -508,9 +508,6 @@ pub struct Pong {
     /// The receiver's digests at the entries of the ping, as far as it remembers them.
     #[prost(message, repeated, tag = "21")]
     pub digests: ::prost::alloc::vec::Vec<GroupDigest>,
-    /// Whether the sender has lately used what all nodes share a rate for.
-    #[prost(bool, tag = "22")]
-    pub is_busy: bool,
     #[prost(bool, tag = "23")]
     pub has_slow_disk: bool,
 }

@@ -8,7 +8,7 @@ use super::draft::Draft;
 use super::form::Form;
 use super::record::LateRequest;
 use super::state::ProviderState;
-use super::{intents, lists, methods, objects, refunds, tokens};
+use super::{intents, lists, objects, refunds, tokens};
 
 #[derive(Clone, Debug)]
 pub struct Call {
@@ -89,9 +89,6 @@ impl Call {
             ("POST", ["v1", "payment_intents", id, "confirm"]) => intents::confirm(draft, id, &form),
             ("POST", ["v1", "payment_intents", id, "capture"]) => intents::capture(draft, id, &form),
             ("POST", ["v1", "payment_intents", id, "cancel"]) => intents::cancel(draft, id, &form),
-            ("GET", ["v1", "payment_methods", id]) => {
-                methods::find(id).map(|_| objects::payment_method(id)).ok_or_else(|| ApiError::missing("payment_method", id))
-            }
             ("GET", ["v1", "confirmation_tokens", id]) => tokens::retrieve(id),
             ("POST", ["v1", "refunds"]) => refunds::create(draft, &form),
             ("GET", ["v1", "refunds", id]) => {

@@ -58,7 +58,7 @@ impl<'a> Draft<'a> {
 
     /// Records an intent and its event. Returns its JSON.
     pub fn put_intent(&mut self, intent: &Intent, kind: &str) -> Value {
-        self.records.push(Record::Intent(intent.clone()));
+        self.records.push(Record::Intent(intent.clone().into()));
         self.record_event(kind, &intent.quirks, &objects::intent(self.books, self.site, intent, false));
         objects::intent(self.books, self.site, intent, true)
     }

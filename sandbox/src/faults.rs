@@ -13,6 +13,8 @@ const DAY_MS: u64 = 24 * 3600 * 1000;
 pub struct Faults {
     /// The seed of the draws.
     pub seed: u64,
+    /// Whether Stripe's rate limits and latencies apply; see `limits.rs`.
+    pub stripe_limits: bool,
     /// The request is executed, but the connection is closed without a response.
     pub lost_answer: f64,
     /// The request is not executed, and the connection is closed without a response.
@@ -71,6 +73,7 @@ impl Default for Faults {
     fn default() -> Self {
         Self {
             seed: 0,
+            stripe_limits: false,
             lost_answer: 0.0,
             lost_request: 0.0,
             down: 0.0,

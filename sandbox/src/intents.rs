@@ -67,6 +67,7 @@ pub fn create(draft: &mut Draft<'_>, form: &Form, key: &str) -> Result<Value, Ap
         manual,
         method: method.map(|method| method.token.to_owned()),
         token: token.map(ToOwned::to_owned),
+        fingerprint: token.and_then(tokens::fingerprint).or_else(|| methods::fingerprint(form.get("payment_method")?).map(Into::into)),
         uses_sdk: form.get("use_stripe_sdk").map_or(token.is_some(), |value| value == "true"),
         metadata: form.metadata(),
         description: form.get("description").map(ToOwned::to_owned),

@@ -22,6 +22,7 @@ mod faults;
 mod form;
 mod intents;
 mod journal;
+mod limits;
 mod lists;
 pub mod methods;
 mod objects;

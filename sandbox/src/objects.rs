@@ -2,7 +2,6 @@
 
 use serde_json::{Value, json};
 
-use super::methods;
 use super::record::{Dispute, Event, Intent, Refund, RefundStatus, Status};
 use super::state::ProviderState;
 
@@ -63,6 +62,7 @@ pub fn charge(books: &ProviderState, intent: &Intent, refunding: u64) -> Value {
         "disputed": books.dispute_of(&intent.id).is_some(),
         "metadata": intent.metadata,
         "payment_intent": intent.id,
+        "payment_method_details": {"type": "card", "card": {"fingerprint": intent.fingerprint}},
         "refunded": intent.captured > 0 && refunded == intent.captured,
     })
 }
@@ -78,10 +78,6 @@ fn refusal(intent: &Intent) -> Value {
         }
         None => Value::Null,
     }
-}
-
-pub fn payment_method(token: &str) -> Value {
-    json!({"id": token, "object": "payment_method", "type": "card", "card": {"fingerprint": methods::fingerprint(token)}})
 }
 
 pub fn refund(refund: &Refund) -> Value {

@@ -13,6 +13,7 @@ use super::call::{Call, Reply};
 use super::draft::{Draft, ResponseMode};
 use super::faults::Faults;
 use super::journal::Journal;
+use super::limits::{self, Limiter};
 use super::methods::{self, Quirk};
 use super::record::{Delivery, Event, Intent, Key, LateRequest, Record};
 use super::state::{ProviderState, Settling};
@@ -35,11 +36,16 @@ struct Inner {
     tries: HashMap<String, u32>,
     down_until: Option<Instant>,
     counts: Counts,
+    limiter: Limiter,
 }
 
-/// The numbers of requests that met a fault which leaves no trace in the ledger, since the start.
+/// The numbers of requests since the start: all with the secret key, and those that met a fault which leaves no trace in the ledger.
 #[derive(Clone, Copy, Default, Serialize)]
 pub struct Counts {
+    requests: u64,
+    /// Those of them that read the list of events.
+    event_lists: u64,
+    rate_limited: u64,
     error_before: u64,
     error_after: u64,
     error_late: u64,
@@ -88,7 +94,8 @@ impl Inner {
 impl Provider {
     /// A provider with this state. `site` is its URL, without a slash at the end.
     pub fn new(books: ProviderState, journal: Journal, key: String, site: String) -> Self {
-        let inner = Inner { books, line: 0, tries: HashMap::new(), down_until: None, counts: Counts::default() };
+        let inner =
+            Inner { books, line: 0, tries: HashMap::new(), down_until: None, counts: Counts::default(), limiter: Limiter::default() };
         Self { inner: Mutex::new(inner), journal, key, site, bell: Notify::new() }
     }
 
@@ -139,6 +146,12 @@ impl Provider {
             let mut inner = self.inner.lock();
             let key = call.fault_key(&inner.books);
             let faults = inner.books.faults().clone();
+            inner.counts.requests += 1;
+            inner.counts.event_lists += u64::from(call.path == "/v1/events");
+            if faults.stripe_limits && !inner.limiter.admit(call) {
+                inner.counts.rate_limited += 1;
+                return Some(ApiError::too_many().into());
+            }
             let nth = if faults == Faults::default() { 0 } else { inner.try_number(&key) };
             (faults, key, nth)
         };
@@ -157,6 +170,7 @@ impl Provider {
         match after {
             ResponseMode::Lost => return None,
             ResponseMode::Slow(ms) => tokio::time::sleep(Duration::from_millis(ms)).await,
+            ResponseMode::Respond if faults.stripe_limits => tokio::time::sleep(limits::latency()).await,
             ResponseMode::Respond => {}
         }
         if faults.affects("lost_answer", &key, nth) {

@@ -14,7 +14,7 @@ use super::table::Row;
 #[serde(rename_all = "snake_case")]
 pub enum Record {
     /// An intent after a change.
-    Intent(Intent),
+    Intent(Box<Intent>),
     /// A refund after a change.
     Refund(Refund),
     /// A dispute after a change.
@@ -74,6 +74,8 @@ pub struct Intent {
     pub method: Option<String>,
     /// The confirmation token that the method came from.
     pub token: Option<String>,
+    /// The fingerprint of its card, if that has one.
+    pub fingerprint: Option<String>,
     /// Whether its next action is one for Stripe.js, instead of a redirect.
     #[serde(default)]
     pub uses_sdk: bool,

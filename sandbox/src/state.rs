@@ -35,7 +35,7 @@ impl ProviderState {
     /// Applies a change.
     pub fn apply(&mut self, record: Record) {
         match record {
-            Record::Intent(intent) => self.put_intent(intent),
+            Record::Intent(intent) => self.put_intent(*intent),
             Record::Refund(refund) => self.put_refund(refund),
             Record::Dispute(dispute) => {
                 self.newest = self.newest.max(dispute.seq);
@@ -61,7 +61,7 @@ impl ProviderState {
     /// The current state as records.
     pub fn records(&self) -> impl Iterator<Item = Record> {
         std::iter::once(Record::Faults(Box::new(self.faults.clone())))
-            .chain(self.intents.all().cloned().map(Record::Intent))
+            .chain(self.intents.all().map(|intent| Record::Intent(intent.clone().into())))
             .chain(self.refunds.all().cloned().map(Record::Refund))
             .chain(self.disputes.all().cloned().map(Record::Dispute))
             .chain(self.events.all().cloned().map(Record::Event))

@@ -11,8 +11,11 @@ use super::draft::Draft;
 use super::form::Form;
 use super::state::ProviderState;
 
-/// Stripe's test card numbers, and the test methods that behave like them.
-const CARDS: [(&str, &str); 7] = [
+/// Stripe's test card numbers, and the test methods that behave like them. For crowds, any 16 digits with one of the two
+/// short entries at their start are a card. No bank issues those.
+const CARDS: [(&str, &str); 9] = [
+    ("999900", "pm_test_ok"),
+    ("999903", "pm_test_3ds"),
     ("4242424242424242", "pm_test_ok"),
     ("5555555555554444", "pm_test_ok"),
     ("4000056655665556", "pm_test_ok"),
@@ -36,7 +39,7 @@ pub fn create(form: &Form) -> Result<Value, ApiError> {
 /// `GET /v1/confirmation_tokens/{id}`.
 pub fn retrieve(id: &str) -> Result<Value, ApiError> {
     let (number, _) = card(id)?;
-    let card = json!({"fingerprint": &blake3::hash(number.as_bytes()).to_hex()[..16], "last4": &number[number.len() - 4..]});
+    let card = json!({"fingerprint": fingerprint(id), "last4": &number[number.len() - 4..]});
     Ok(json!({"id": id, "object": "confirmation_token", "livemode": false, "payment_method_preview": {"type": "card", "card": card}}))
 }
 
@@ -53,7 +56,14 @@ pub fn method(books: &ProviderState, id: &str) -> Result<&'static str, ApiError>
     Ok(method)
 }
 
-fn card(id: &str) -> Result<(&'static str, &'static str), ApiError> {
+/// The same for all tokens of a card.
+pub fn fingerprint(id: &str) -> Option<String> {
+    Some(blake3::hash(card(id).ok()?.0.as_bytes()).to_hex()[..16].to_owned())
+}
+
+fn card(id: &str) -> Result<(&str, &'static str), ApiError> {
     let number = id.strip_prefix("ctoken_").and_then(|rest| rest.split_once('_')).map(|(_, number)| number);
-    CARDS.into_iter().find(|(known, _)| Some(*known) == number).ok_or_else(|| ApiError::missing("confirmation_token", id))
+    let number = number.filter(|number| number.len() == 16 && number.bytes().all(|byte| byte.is_ascii_digit())).unwrap_or_default();
+    let known = CARDS.into_iter().find(|(known, _)| number.starts_with(known));
+    known.map(|(_, method)| (number, method)).ok_or_else(|| ApiError::missing("confirmation_token", id))
 }

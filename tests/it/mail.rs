@@ -1,16 +1,20 @@
 //! People get an e-mail about everything that affects their tickets and their account: orders, new dates, cancellations, refunds, offers,
 //! new passwords. No e-mail is lost when a leader crashes or the mail server refuses e-mails temporarily.
 
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use base64::prelude::{BASE64_STANDARD, Engine};
+use boxoffice_bench::mail_server::{Behaviour, MailServer};
 use boxoffice_ledger::command::Role;
-use boxoffice_tests::cluster::{Cluster, Options, skip};
+use boxoffice_tests::cluster::{Cluster, Options, has_program, skip};
 use boxoffice_tests::faketime;
 use boxoffice_tests::http::{Client, TIMEOUT};
-use boxoffice_tests::mail_server::MailServer;
 use boxoffice_tests::people::{self, PASSWORD, as_person, new_email};
 use boxoffice_tests::shop::{self, Terms};
 use serde_json::{Value, json};
 
-use crate::shared::{cluster, coordinator, own_cluster};
+use crate::shared::{cluster, coordinator};
 
 /// Creates an account and logs in at a node. Returns the client and the e-mail address.
 async fn account(cluster: &Cluster, node: u64) -> (Client, String) {
@@ -68,7 +72,7 @@ async fn buyers_at_the_box_office_get_e_mails_that_name_no_card() {
     says(&cluster.email_with(&email, "Thank you for your order").await.expect("an e-mail about the order"), &details);
     let resent = staff.post(&format!("/order/{order}/resend"), &json!({})).await;
     assert_eq!(resent.status, 202, "{}", resent.text);
-    says(&cluster.email_with(&email, "Your tickets for Elektra").await.expect("the order once more"), &details);
+    says(&shop::eventually("the order once more", TIMEOUT, async || cluster.emails_to(&email).into_iter().nth_back(1)).await, &details);
 
     let _ = staff.post(&format!("/event/{event}/postpone"), &json!({})).await.expect(200);
     let postponed = cluster.email_with(&email, "Postponed: Elektra").await.expect("an e-mail about the date");
@@ -127,34 +131,71 @@ async fn buyers_get_an_e_mail_about_a_new_name_or_venue() {
 }
 
 #[tokio::test]
-async fn no_e_mail_is_lost_when_a_leader_crashes() {
-    let cluster = own_cluster();
+async fn a_link_overtakes_a_backlog_which_survives_a_crash_and_a_server_with_five_connections() {
+    let slow = Behaviour { latency: Duration::from_secs(3), connections_max: Some(5), refusals: 0 };
+    let server = MailServer::listen("127.0.0.1:0", slow).await.expect("a mail server");
+    let cluster = Cluster::start(Options { smtp: Some(server.url()), ..Options::default() }).expect("the cluster starts");
     let staff = cluster.client(1, Role::Coordinator);
-    let event = shop::put_on_sale(&staff, &Terms { name: "Aida".into(), ..Terms::free(12) }).await;
-    let mut emails = Vec::new();
-    for seat in 0..12 {
-        let (buyer, email) = account(&cluster, 1).await;
-        shop::buy(&buyer, &event, seat).await;
-        emails.push(email);
+    let event = shop::put_on_sale(&staff, &Terms { more: json!({"per_user_limit": 0}), ..Terms::free(120) }).await;
+    let ((ada, _), (_, forgetful)) = (account(&cluster, 1).await, account(&cluster, 1).await);
+    for first in (0..120).step_by(10) {
+        futures::future::join_all((first..first + 10).map(|seat| shop::buy(&ada, &event, seat))).await;
     }
+    let leader = cluster.leader(cluster.group_of_user(&shop::id(&ada.get("/user").await.expect(200)))).await.expect("a leader");
+    assert_eq!(cluster.anonymous_client(leader).post("/user/password/reset", &json!({"email": forgetful})).await.status, 202);
+    let mut sent = server.take_arrivals();
+    let before = sent.len();
+    server.set(Behaviour { latency: Duration::from_millis(200), ..slow });
+    let place = shop::eventually("the link", TIMEOUT, async || {
+        sent.extend(server.take_arrivals());
+        sent.iter().position(|(to, _)| *to == forgetful)
+    });
+    assert!(place.await - before < 40, "only e-mails that had begun may come first");
+
     let _ = staff.post(&format!("/event/{event}/postpone"), &json!({"starts_at": "2031-06-08T17:00:00Z"})).await.expect(200);
-    let leader = cluster.leader(cluster.group_of_event(&event)).await.expect("a leader");
     cluster.kill(leader);
-    cluster.spawn(leader).expect("it starts again");
-    for email in &emails {
-        cluster.email_with(email, "New date: Aida").await.expect("everybody is told");
+    server.set(Behaviour { latency: Duration::ZERO, ..slow });
+    let mut missing: Vec<String> = (1..=120).map(|number| format!("Receipt number: {number}\r")).chain(["New date".into()]).collect();
+    shop::eventually("all e-mails", TIMEOUT, async || {
+        let messages = server.messages();
+        missing.retain(|words| !messages.iter().any(|message| message[..2_000].contains(words)));
+        missing.is_empty().then_some(())
+    })
+    .await;
+}
+
+#[tokio::test]
+async fn zbar_reads_the_mailed_codes() {
+    if !has_program("zbarimg") || !has_program("pdftoppm") {
+        return skip("zbarimg", "install zbar-tools and poppler-utils");
+    }
+    let (email, folder) = (new_email("gus"), tempfile::tempdir().expect("a folder"));
+    let (guest, event) =
+        (people::guest(&cluster().anonymous_client(1), &email).await, shop::put_on_sale(&coordinator(), &Terms::free(2)).await);
+    let _ = shop::pay(&guest, &event, &shop::id(&shop::hold(&guest, &event, &[0, 1]).await.expect(201))).await.expect(200);
+    let message = cluster().email_to(&email).await.expect("the tickets");
+    let codes: BTreeSet<_> =
+        shop::tickets(&guest).await.0.iter().map(|ticket| format!("{}\n", ticket["code"].as_str().expect("a code"))).collect();
+    for (kind, convert) in [("image/png", "cp file code.png"), ("application/pdf", "pdftoppm -png -singlefile file code")] {
+        let read = message.split("\r\n--").filter(|part| part.contains(kind)).map(|part| {
+            let file = BASE64_STANDARD.decode(part.split_once("\r\n\r\n").expect("a body").1.replace("\r\n", "")).expect("base64");
+            std::fs::write(folder.path().join("file"), file).expect("it is written");
+            let script = format!("{convert} && zbarimg -q --raw -Sdisable -Sqrcode.enable code.png");
+            String::from_utf8(std::process::Command::new("sh").args(["-c", &script]).current_dir(&folder).output().expect("it runs").stdout)
+        });
+        assert_eq!((read.flatten().collect::<BTreeSet<_>>(), 2), (codes.clone(), codes.len()), "{kind}");
     }
 }
 
 #[tokio::test]
 async fn refused_e_mails_are_sent_again() {
     let server = MailServer::start(2).await.expect("a mail server");
-    let options = Options { nodes: 1, smtp: Some(server.url().to_owned()), ..Options::default() };
+    let options = Options { nodes: 1, smtp: Some(server.url()), ..Options::default() };
     let cluster = Cluster::start(options).expect("the node starts");
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms { name: "Lulu".into(), ..Terms::free(2) }).await;
     // The server always refuses e-mails to this address.
     let client = cluster.anonymous_client(1);
-    let nobody = people::register(&client, boxoffice_tests::mail_server::NOBODY).await;
+    let nobody = people::register(&client, boxoffice_bench::mail_server::NOBODY).await;
     let nobody = as_person(&client, &people::log_in(&client, &nobody.email, PASSWORD).await.expect(201));
     shop::buy(&nobody, &event, 1).await;
     let (buyer, email) = account(&cluster, 1).await;
@@ -180,7 +221,7 @@ async fn refused_e_mails_are_sent_again() {
 #[ignore = "campaign"]
 async fn no_e_mail_about_offers_and_accounts_is_lost() {
     let server = MailServer::start(usize::MAX).await.expect("a mail server");
-    let options = Options { nodes: 1, smtp: Some(server.url().to_owned()), ..Options::default() };
+    let options = Options { nodes: 1, smtp: Some(server.url()), ..Options::default() };
     let cluster = Cluster::start(options).expect("the node starts");
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms { name: "Jenufa".into(), ..Terms::free(2) }).await;
     let (ada, bob, friend) = (account(&cluster, 1).await, account(&cluster, 1).await, new_email("cat"));
@@ -191,7 +232,7 @@ async fn no_e_mail_about_offers_and_accounts_is_lost() {
     assert_eq!(bob.0.post("/user/email", &change).await.status, 202);
     let _ = bob.0.post("/user/password", &json!({"old_password": PASSWORD, "password": "another horse battery"})).await.expect(200);
     cluster.kill(1);
-    server.recover();
+    server.set(Behaviour::default());
     cluster.spawn(1).expect("it starts again");
     cluster.wait_ready().expect("it gets ready");
     for (to, subject) in [
@@ -240,7 +281,7 @@ async fn both_sides_get_an_e_mail_when_an_offer_expires() {
 #[tokio::test]
 async fn a_link_that_the_mail_server_refused_is_mailed_later() {
     let server = MailServer::start(1).await.expect("a mail server");
-    let options = Options { nodes: 1, smtp: Some(server.url().to_owned()), ..Options::default() };
+    let options = Options { nodes: 1, smtp: Some(server.url()), ..Options::default() };
     let cluster = Cluster::start(options).expect("the node starts");
     let client = cluster.anonymous_client(1);
     let ada = people::register(&client, "ada").await;

@@ -25,7 +25,6 @@ pub mod faketime;
 pub mod fuzz;
 pub mod hooks;
 pub mod http;
-pub mod mail_server;
 pub mod moto;
 pub mod people;
 pub mod ports;

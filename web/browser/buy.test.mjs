@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 
-import { CARDS, CONTINUE, continueAsGuest, PAY, reportExpired, typeCard, typeGuest, useStripe } from "./buying.mjs";
+import { CARDS, CONTINUE, continueAsGuest, PAY, reportExpired, reportQueued, typeCard, typeGuest, useStripe } from "./buying.mjs";
 import { asStaff, buy, call, createEvent, createPerson, eventually, hall, mailedLink, newEmail, PASSWORD } from "./cluster.mjs";
 import { logIn } from "./devices.mjs";
 import { assertAccessible, DESKTOP, PHONE, scenario } from "./harness.mjs";
@@ -48,6 +48,22 @@ for (const [name, screen] of Object.entries({ desktop: DESKTOP, phone: PHONE }))
     await eventually("two sold seats", async () => (await call("GET", `/event/${event.id}/seat`)).counts[0].sold === 2);
   });
 }
+
+scenario("a buyer whose payment waits for the provider is told so, and then goes to the bank", async (device) => {
+  const page = await device(PHONE);
+  await useStripe(page);
+  await page.goto(`/e/${(await createEvent()).id}/seats`);
+  await page.locator(".offers .offer").first().click();
+  await continueAsGuest(page);
+  await typeCard(page, CARDS.asksBank);
+  const endQueue = await reportQueued(page);
+  await page.click(PAY);
+  await sees(page, "Your tickets stay held");
+  await assertAccessible(page);
+  endQueue();
+  await button(page, /accept/i).click();
+  await sees(page, /You.re going!/);
+});
 
 scenario("on a phone, a tap zooms in, two more select and deselect one seat, and the map never moves", async (device) => {
   const event = await createEvent({ plan: hall(15, 21), orphan_rule: true });

@@ -25,6 +25,16 @@ export async function useStripe(page) {
 /** The shortest hold takes two minutes. This makes the page's next look at a hold that has ended say that it has expired. */
 export const reportExpired = (page) => page.route(/\/hold\/\w+$/, (route) => amend(route, { state: "expired" }), { times: 1 });
 
+/** Other tests share the provider, so it cannot be slowed down. This shows a payment as queued, until the result is called. */
+export async function reportQueued(page) {
+  let isQueued = true;
+  await page.route(/\/hold\/\w+(\/pay)?$/, async (route) => {
+    const response = await route.fetch();
+    await route.fulfill({ response, json: { ...(await response.json()), ...(isQueued && { payment: "queued", next_action: undefined }) } });
+  });
+  return () => (isQueued = false);
+}
+
 const cardField = (page, name) => page.frameLocator(".card-form iframe").locator(`[name=${name}]`);
 
 export async function typeCard(page, number) {

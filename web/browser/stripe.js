@@ -101,7 +101,9 @@
   }
 
   /** @type {RealStripe["createConfirmationToken"]} */
-  const createConfirmationToken = async ({ elements }) => {
+  const createConfirmationToken = async ({ elements, params }) => {
+    // Stripe accepts this, but then checks for fraud without the address.
+    if (!params?.payment_method_data?.billing_details?.email?.includes("@")) throw misuse("The buyer's e-mail address is missing.");
     const element = elements instanceof Elements ? elements.element : null;
     if (!element?.isSubmitted) throw misuse("elements.submit() must be called before stripe.createConfirmationToken().");
     element.isSubmitted = false;

@@ -166,12 +166,12 @@ async fn check_token_status(app: &AppState, who: &Who, cx: &Context, proof: Proo
 
 /// Before the owner of a mailbox changes anything as a guest, whoever typed her address loses access. Reading ends nothing, because that is
 /// usually the same person on another device.
-pub async fn end_unproved_session(app: &AppState, who: &Who, cx: Context) -> Result<(), HttpProblem> {
+pub async fn end_unproved_session(app: &AppState, who: &Who, cx: &Context) -> Result<(), HttpProblem> {
     let Who::Person(Grant { caller: Caller { user, role: Role::Guest }, session: Some(session), .. }) = *who else { return Ok(()) };
     if session == unproved_session(user) {
         return Ok(());
     }
-    match app.backend.end_session(cx, user, unproved_session(user)).await {
+    match app.backend.end_session(*cx, user, unproved_session(user)).await {
         Ok(_) | Err(Failure::NotFound(_)) => Ok(()),
         Err(failure) => Err(failure.into()),
     }

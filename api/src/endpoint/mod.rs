@@ -8,9 +8,11 @@ pub mod response;
 pub mod schemas;
 mod signature;
 
+use axum::extract::Request;
 use axum::handler::Handler;
-use axum::routing::{self, MethodRouter};
+use axum::response::Response;
 use boxoffice_ledger::command::{Role, Scope};
+use futures::future::BoxFuture;
 
 use crate::state::App;
 pub use operation::{JsonBody, Operation, Parameter, Success};
@@ -64,7 +66,14 @@ pub struct Route {
     /// Names of the accepted query parameters. `None` if the query is not checked.
     pub query: Option<Vec<&'static str>>,
     pub operation: Operation,
-    pub handler: MethodRouter<App>,
+    pub handler: BoxedHandler,
+}
+
+/// The middleware calls a handler directly. Through one of axum's layers, each request would need half a dozen more allocations.
+pub type BoxedHandler = Box<dyn Fn(Request, App) -> BoxFuture<'static, Response> + Send + Sync>;
+
+fn boxed<T>(handler: impl Handler<T, App, Future = BoxFuture<'static, Response>>) -> BoxedHandler {
+    Box::new(move |request, app| handler.clone().call(request, app))
 }
 
 /// The methods that the API uses.
@@ -133,33 +142,33 @@ impl Routes {
     /// Adds a GET route, which also serves HEAD.
     pub fn get<H, T: 'static, A>(&mut self, path: &'static str, access: Access, scope: Option<Scope>, handler: H) -> &mut Route
     where
-        H: Handler<T, App> + Signature<A>,
+        H: Handler<T, App, Future = BoxFuture<'static, Response>> + Signature<A>,
     {
-        self.add(Verb::Get, path, access, scope, routing::get(handler), H::describe)
+        self.add(Verb::Get, path, access, scope, boxed(handler), H::describe)
     }
 
     /// Adds a POST route. It requires an Idempotency-Key, unless [`Route::no_idempotency_key`] follows.
     pub fn post<H, T: 'static, A>(&mut self, path: &'static str, access: Access, scope: Option<Scope>, handler: H) -> &mut Route
     where
-        H: Handler<T, App> + Signature<A>,
+        H: Handler<T, App, Future = BoxFuture<'static, Response>> + Signature<A>,
     {
-        self.add(Verb::Post, path, access, scope, routing::post(handler), H::describe)
+        self.add(Verb::Post, path, access, scope, boxed(handler), H::describe)
     }
 
     /// Adds a PATCH route. An Idempotency-Key is optional.
     pub fn patch<H, T: 'static, A>(&mut self, path: &'static str, access: Access, scope: Option<Scope>, handler: H) -> &mut Route
     where
-        H: Handler<T, App> + Signature<A>,
+        H: Handler<T, App, Future = BoxFuture<'static, Response>> + Signature<A>,
     {
-        self.add(Verb::Patch, path, access, scope, routing::patch(handler), H::describe)
+        self.add(Verb::Patch, path, access, scope, boxed(handler), H::describe)
     }
 
     /// Adds a DELETE route. An Idempotency-Key is optional.
     pub fn delete<H, T: 'static, A>(&mut self, path: &'static str, access: Access, scope: Option<Scope>, handler: H) -> &mut Route
     where
-        H: Handler<T, App> + Signature<A>,
+        H: Handler<T, App, Future = BoxFuture<'static, Response>> + Signature<A>,
     {
-        self.add(Verb::Delete, path, access, scope, routing::delete(handler), H::describe)
+        self.add(Verb::Delete, path, access, scope, boxed(handler), H::describe)
     }
 
     fn add(
@@ -168,7 +177,7 @@ impl Routes {
         path: &'static str,
         access: Access,
         scope: Option<Scope>,
-        handler: MethodRouter<App>,
+        handler: BoxedHandler,
         describe: fn(&mut Route),
     ) -> &mut Route {
         let key = match method {

@@ -1,7 +1,7 @@
 //! Reads a route's parameters, request body and response bodies from the types of its handler, so that they are declared only once.
 
-use axum::extract::State;
 use axum::extract::ws::WebSocketUpgrade;
+use axum::extract::{Request, State};
 use axum::http::{HeaderMap, Uri};
 use axum::response::Response;
 
@@ -14,6 +14,7 @@ pub trait Describe {
 
 impl<S> Describe for State<S> {}
 impl Describe for HeaderMap {}
+impl Describe for Request {}
 impl Describe for Uri {}
 impl Describe for WebSocketUpgrade {}
 impl Describe for Response {}

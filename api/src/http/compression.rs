@@ -1,5 +1,6 @@
 //! Content codings: selects one that the client accepts, and compresses bodies.
 
+use std::cell::RefCell;
 use std::io::Write;
 
 use axum::body::Body;
@@ -19,10 +20,10 @@ const ZSTD_LEVEL: i32 = 3;
 /// Smallest response that is compressed, in bytes. Shorter ones fit into one packet as they are.
 const RESPONSE_BYTES_MIN: u64 = 1_400;
 /// Number of compressed responses in the cache, and the smallest body that is cached, in bytes. Larger bodies take long to compress.
-const KEPT_MAX: usize = 256;
+const KEPT_MAX: usize = 512;
 const KEPT_BYTES_MIN: usize = 32 * 1024;
 
-/// A cache of large compressed responses, by URI, ETag and coding.
+/// A cache of compressed responses that are large or never change, by URI, ETag and coding.
 pub struct Packed(Cache<(u64, Coding), Bytes>);
 
 impl Default for Packed {
@@ -51,7 +52,8 @@ impl Packed {
         let Some(Ok(body)) = axum::body::to_bytes(body, usize::MAX).now_or_never() else {
             return Response::from_parts(parts, Body::empty());
         };
-        let tag = parts.headers.get(header::ETAG).cloned().filter(|_| body.len() >= KEPT_BYTES_MIN);
+        let is_static = parts.headers.get(header::CACHE_CONTROL).is_some_and(|value| value.as_bytes().ends_with(b"immutable"));
+        let tag = parts.headers.get(header::ETAG).cloned().filter(|_| is_static || body.len() >= KEPT_BYTES_MIN);
         let key = tag.map(|tag| (hash(&[uri.to_string().as_bytes(), tag.as_bytes()]), coding));
         let known = key.and_then(|key| self.0.get(&key));
         let Some(packed) = known.clone().or_else(|| coding.pack(&body)) else { return Response::from_parts(parts, body.into()) };
@@ -144,10 +146,15 @@ impl Coding {
         let packed = match self {
             Self::Identity => None,
             Self::Gzip => gzip(body),
-            Self::Zstd => zstd::bulk::compress(body, ZSTD_LEVEL).ok(),
+            Self::Zstd => ZSTD.with_borrow_mut(|context| context.as_mut()?.compress(body).ok()),
         };
         packed.filter(|packed| packed.len() < body.len()).map(Bytes::from)
     }
+}
+
+thread_local! {
+    /// Creating a context takes longer than compressing a page.
+    static ZSTD: RefCell<Option<zstd::bulk::Compressor<'static>>> = RefCell::new(zstd::bulk::Compressor::new(ZSTD_LEVEL).ok());
 }
 
 fn gzip(body: &[u8]) -> Option<Vec<u8>> {

@@ -66,7 +66,7 @@ pub async fn cached(
     }
     let version = versions.current(&tracked);
     let cx = if is_here { Context { freshness: Freshness::Local, ..cx } } else { cx };
-    let page = Arc::new(CachedPage::new(Arc::clone(&tracked), version, render(cx).await?));
+    let page = Arc::new(CachedPage::new(Arc::clone(&tracked), version, Box::pin(render(cx)).await?));
     if page.public {
         app.pages.put(event, kind, &page);
     }

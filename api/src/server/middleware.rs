@@ -8,10 +8,9 @@ use std::net::IpAddr;
 use std::pin::pin;
 
 use axum::body::Body;
-use axum::extract::{Request, State};
+use axum::extract::Request;
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
-use axum::middleware::Next;
 use axum::response::Response;
 use bytes::Bytes;
 use futures::FutureExt;
@@ -37,24 +36,27 @@ const URI_BYTES_MAX: usize = 2048;
 const DRAINED_BYTES_MAX: usize = 4 * 1024 * 1024;
 
 /// Checks a request to `route`, runs its handler, and completes the response.
-pub async fn guard(State((app, route)): State<(App, &'static Route)>, from: ClientAddress, request: Request, handler: Next) -> Response {
+pub async fn guard(app: App, route: &'static Route, from: ClientAddress, request: Request) -> Response {
     let (parts, mut body) = request.into_parts();
     let exchange = Exchange::begin(&app, route.method, route.class, &parts.headers);
     let (uri, coding, expects_continue) = (parts.uri.clone(), Coding::accepted(&parts.headers), expects_continue(&parts.headers));
     let cx = exchange.context(&app, from.0);
     let span = exchange.span(route.path, uri.path(), &parts.headers);
-    let responding = async {
-        check_rate(&app, route, from.0, &parts)?;
-        let Some(owner) = forward::owner_elsewhere(&app, route, &parts, &cx).await? else {
-            return check_and_run(&app, route, cx, from.0, parts, &mut body, handler).await;
-        };
-        let is_read = route.method == Verb::Get;
-        let body = if is_read { Bytes::new() } else { read_body(&app, route, &parts.headers, &mut body).await? };
-        let if_none_match = parts.headers.get(header::IF_NONE_MATCH).filter(|_| is_read).cloned();
-        let response = Box::pin(forward::respond(&app, route, cx, owner, exchange.id().clone(), parts, body)).await?;
-        Ok(not_modified(response, if_none_match.as_ref()))
+    // Pinned in place: a future that is moved takes its room twice in this one.
+    let result = {
+        let responding = pin!(async {
+            check_rate(&app, route, from.0, &parts)?;
+            let Some(owner) = forward::owner_elsewhere(&app, route, &parts, &cx).await? else {
+                return check_and_run(&app, route, &cx, from.0, parts, &mut body).await;
+            };
+            let is_read = route.method == Verb::Get;
+            let body = if is_read { Bytes::new() } else { read_body(&app, route, &parts.headers, &mut body).await? };
+            let if_none_match = parts.headers.get(header::IF_NONE_MATCH).filter(|_| is_read).cloned();
+            let response = Box::pin(forward::respond(&app, route, cx, owner, exchange.id().clone(), parts, body)).await?;
+            Ok(not_modified(response, if_none_match.as_ref()))
+        });
+        exchange.catch_panic(responding).instrument(span.clone()).await
     };
-    let result = exchange.catch_panic(pin!(responding)).instrument(span.clone()).await;
     let mut response = app.packed.pack(coding, &uri, exchange.end(&app, &uri.path(), result));
     span.record("http.response.status_code", i64::from(response.status().as_u16()));
     span.record("otel.status_code", response.status().is_server_error().then_some("error"));
@@ -77,14 +79,14 @@ fn check_rate(app: &App, route: &Route, from: IpAddr, parts: &Parts) -> HttpResu
     Ok(())
 }
 
-async fn check_and_run(app: &App, route: &Route, cx: Context, from: IpAddr, mut parts: Parts, body: &mut Body, next: Next) -> HttpResult {
+async fn check_and_run(app: &App, route: &Route, cx: &Context, from: IpAddr, mut parts: Parts, body: &mut Body) -> HttpResult {
     let target = parts.uri.path_and_query().map_or("", |target| target.as_str());
     let is_read = route.method == Verb::Get;
-    let who = authenticate::identify(app, route, &parts, &cx).await?;
+    let who = authenticate::identify(app, route, &parts, cx).await?;
     if let Some(caller) = who.caller() {
         app.limits.user(caller.user)?;
     }
-    let mut who = authenticate::with_access(app, route, who, &cx, if is_read { Proof::OfReader } else { Proof::Local }).await?;
+    let mut who = authenticate::with_access(app, route, who, cx, if is_read { Proof::OfReader } else { Proof::Local }).await?;
     // Calendar programs add their own parameters to the address of a subscription.
     let known = route.query.as_ref().filter(|_| !parts.uri.path().ends_with(".ics"));
     known.map_or(Ok(()), |known| extract::check_query(&parts.uri, known))?;
@@ -100,7 +102,7 @@ async fn check_and_run(app: &App, route: &Route, cx: Context, from: IpAddr, mut 
     }
     // The body may have taken long to arrive, and access may have been revoked meanwhile.
     if authenticate::needs_quorum(route) {
-        who = authenticate::with_access(app, route, who, &cx, Proof::ByQuorum).await?;
+        who = authenticate::with_access(app, route, who, cx, Proof::ByQuorum).await?;
     }
     // The permit is taken after the body has arrived, so slow senders do not block other clients.
     let _permit = if route.class == Class::Probe { None } else { Some(app.limits.request()?) };
@@ -114,8 +116,8 @@ async fn check_and_run(app: &App, route: &Route, cx: Context, from: IpAddr, mut 
         app.requests.derive(scope.as_ref().map_or(&[], |scope| &scope[..]), &parts.method, target, key, &body)
     });
     let if_none_match = parts.headers.get(header::IF_NONE_MATCH).filter(|_| is_read).cloned();
-    parts.extensions.insert(Checked { cx: Context { grant: who.grant(), ..cx }, freshness, caller, request, body });
-    let mut response = next.run(Request::from_parts(parts, Body::empty())).await;
+    parts.extensions.insert(Checked { cx: Context { grant: who.grant(), ..*cx }, freshness, caller, request, body });
+    let mut response = (route.handler)(Request::from_parts(parts, Body::empty()), app.clone()).await;
     if let Some(problem) = response.extensions_mut().remove::<HttpProblem>() {
         return Err(problem);
     }

@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use axum::Router;
 use axum::extract::{Request, State};
 use axum::http::{HeaderMap, Method, Uri, header};
-use axum::middleware::from_fn_with_state;
 use axum::response::{IntoResponse, Response};
 use axum::routing::MethodRouter;
 
@@ -31,7 +30,13 @@ pub fn new(app: &App, routes: impl Iterator<Item = &'static Route>) -> Router {
         let allow = allow_header(&routes);
         let mut methods = MethodRouter::new().fallback(move |app, from, request| method_not_allowed(app, from, allow, request));
         for route in routes {
-            methods = methods.merge(route.handler.clone().route_layer(from_fn_with_state((app.clone(), route), middleware::guard)));
+            let guarded = move |State(app), from, request| middleware::guard(app, route, from, request);
+            methods = match route.method {
+                Verb::Get => methods.get(guarded),
+                Verb::Post => methods.post(guarded),
+                Verb::Patch => methods.patch(guarded),
+                Verb::Delete => methods.delete(guarded),
+            };
         }
         router = router.route(path, methods);
     }

@@ -86,8 +86,6 @@ pub struct Run {
     pub clients: usize,
     /// Attempts per second in an open loop; `None` = closed loop.
     pub rate: Option<f64>,
-    /// "free" or "test".
-    pub payment: &'static str,
     pub tally: Tally,
     pub delays: Delays,
     pub cost: Cost,
@@ -120,7 +118,6 @@ impl Run {
             "clients": self.clients,
             "mode": if self.rate.is_some() { "open" } else { "closed" },
             "rate": self.rate,
-            "payment": self.payment,
             "seconds": self.tally.took.as_secs_f64(),
             "sold": sold,
             "sold_per_second": self.per_second(sold),
@@ -151,7 +148,7 @@ impl Run {
         let mut line = |name: &str, value: String| {
             let _ = writeln!(text, "  {name:<34}{value}");
         };
-        line("clients, loop, payment", format!("{}, {}, {}", self.clients, self.mode(), self.payment));
+        line("clients, loop", format!("{}, {}", self.clients, self.mode()));
         line("sold", format!("{sold} seats in {:.2} s = {:.0}/s", self.tally.took.as_secs_f64(), self.per_second(sold)));
         line("refused (seat taken)", format!("{} = {:.0}/s", self.tally.refused, self.per_second(self.tally.refused)));
         for (name, histogram) in

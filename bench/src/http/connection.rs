@@ -93,7 +93,7 @@ impl Connection {
 
     /// The header lines of the last response.
     pub fn headers(&self) -> Vec<String> {
-        String::from_utf8_lossy(&self.inbox).lines().skip(1).take_while(|line| !line.is_empty()).map(str::to_owned).collect()
+        String::from_utf8_lossy(&self.inbox[..find(&self.inbox, b"\r\n\r\n").unwrap_or(0)]).lines().skip(1).map(str::to_owned).collect()
     }
 
     async fn round_trip(&mut self, request: &[u8]) -> io::Result<Head> {

@@ -57,8 +57,9 @@ impl Sender {
 /// Whether the same request with the same key should be sent again: its outcome is not definite, or the refusal is temporary.
 fn is_retryable(status: u16, body: &[u8]) -> bool {
     match status {
-        // 202: the payment is in progress. The same request returns its result.
-        202 | 429 | 504 => true,
+        // The payment is in progress. The same request returns its result, unless the buyer must go to their bank first.
+        202 => text_field(body, "url").is_none(),
+        429 | 504 => true,
         // This payment has failed for good. Another one needs a new key.
         503 => text_field(body, "code") != Some("payments_unavailable"),
         409 => text_field(body, "code") == Some("idempotency_in_flight"),

@@ -18,11 +18,14 @@ use super::preparation::SPREAD_S_MAX;
 use super::tally::{Kind, add};
 use super::touts;
 use crate::http::connection::{Reply, text_field};
+use crate::provider::Sandbox;
 
 /// How many people of a hundred want 1, 2, 3, 4 or 5 seats.
 const BASKETS: [u64; 5] = [51, 27, 14, 5, 3];
 /// How many holds of a hundred are released instead of paid.
 const ABANDONED: u64 = 22;
+/// How many payments of a hundred are confirmed at the bank.
+const AT_BANK: u32 = 30;
 /// How often a buyer pays again after the provider has failed.
 const PAYMENT_FAILURES_MAX: u32 = 2;
 /// The longest time until a page notices that its turn has come.
@@ -204,15 +207,9 @@ impl Buyer {
 
     /// Pays for held seats. Returns whether the order was acknowledged.
     pub async fn pay(&mut self, held: &Held) -> bool {
-        let path = format!("/event/{}/hold/{}/pay", self.crowd.event, held.id);
         let mut failures = 0;
         let paid = loop {
-            let read = |reply: Reply<'_>| {
-                let order = text_field(reply.body, "id").and_then(|id| id.parse::<OrderId>().ok());
-                let has_failed = text_field(reply.body, "code") == Some("payments_unavailable");
-                order.filter(|_| reply.status == 200).ok_or_else(|| (has_failed, summarize("pay", &reply)))
-            };
-            match self.send(Some(Kind::Pay), "POST", &path, "", r#"{"payment_method":"pm_test_ok"}"#, read).await {
+            match self.try_card(held).await.unwrap_or_else(|error| Some(Err((false, format!("pay: {error:#}"))))) {
                 // The provider took too long. The hold is still there, and the buyer is told to pay again.
                 Some(Err((true, _))) if failures < PAYMENT_FAILURES_MAX => failures += 1,
                 paid => break paid,
@@ -234,6 +231,33 @@ impl Buyer {
         };
         self.crowd.purchases.borrow_mut().push(Purchase { order, seats });
         order.is_some()
+    }
+
+    /// Pays with a new card, and visits the bank if that asks. An inner error says whether the provider has failed. `None` without a
+    /// definite response.
+    async fn try_card(&mut self, held: &Held) -> anyhow::Result<Option<Result<OrderId, (bool, String)>>> {
+        let (sandbox, card) = (Sandbox::of(&self.crowd.cluster.config.payment)?, self.crowd.rng.borrow_mut().u32(..));
+        let body = format!(r#"{{"payment_method":"{}"}}"#, sandbox.token(card, card % 100 < AT_BANK).await?);
+        let (path, mut has_accepted) = (format!("/event/{}/hold/{}/pay", self.crowd.event, held.id), false);
+        loop {
+            let mut bank = None;
+            let read = |reply: Reply<'_>| {
+                bank = text_field(reply.body, "url").map(str::to_owned).zip(text_field(reply.body, "order").map(str::to_owned));
+                let order = text_field(reply.body, "id").and_then(|id| id.parse::<OrderId>().ok());
+                let has_failed = text_field(reply.body, "code") == Some("payments_unavailable");
+                order.filter(|_| reply.status == 200).ok_or_else(|| (has_failed, summarize("pay", &reply)))
+            };
+            let first = self.requests;
+            let paid = self.send((!has_accepted).then_some(Kind::Pay), "POST", &path, "", &body, read).await;
+            let Some((url, order)) = bank else { return Ok(paid) };
+            match std::mem::replace(&mut has_accepted, true) {
+                false => sandbox.accept(&url).await?,
+                true => sleep(TRY_AGAIN_AFTER).await,
+            }
+            self.send(None, "GET", &format!("/order/{order}"), "", "", |_| ()).await;
+            // With its first key, the payment returns its result.
+            self.requests = first;
+        }
     }
 
     /// Holds the best seats. If fewer are left than the buyer wants, they take what they can get. `None` if there is nothing.
@@ -310,7 +334,7 @@ impl Buyer {
         }
         crowd.put_back(sender);
         if response.is_none() {
-            crowd.tally.count_unexpected(format!("{method} {}: no definite response", kind.map_or("release", Into::into)));
+            crowd.tally.count_unexpected(format!("{method} {}: no definite response", kind.map_or("hold or order", Into::into)));
         }
         response
     }

@@ -30,6 +30,16 @@ impl Sample {
         Ok(Self { at, nodes })
     }
 
+    /// The CPU time of all nodes together.
+    pub fn cpu_seconds(&self) -> f64 {
+        self.nodes.iter().map(|node| node.cpu_seconds).sum()
+    }
+
+    /// The entries of all event and user groups, each counted once.
+    pub fn entries(&self) -> f64 {
+        self.nodes.iter().flat_map(|node| &node.applied).collect::<BTreeMap<_, _>>().into_values().sum()
+    }
+
     /// Whether all outboxes are empty.
     pub fn is_delivered(&self) -> bool {
         self.nodes.iter().all(|node| node.waiting_records == 0.0)

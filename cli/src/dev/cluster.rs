@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
 use boxoffice_api::client::{Client, ClientError};
+use boxoffice_bench::scale::Setup;
 use boxoffice_cluster_config::accounts::Accounts;
 use boxoffice_cluster_config::archive::Archive;
 use boxoffice_cluster_config::backup::Backup;
@@ -18,6 +19,7 @@ use boxoffice_cluster_config::groups::{GroupCounts, Shard};
 use boxoffice_cluster_config::ids::{ClusterName, NodeId};
 use boxoffice_cluster_config::mail::Mail;
 use boxoffice_cluster_config::media::Media;
+use boxoffice_cluster_config::payment::{Payment, RateLimits};
 use boxoffice_cluster_config::site::Site;
 use boxoffice_cluster_config::sources::is_setting;
 use boxoffice_cluster_config::tls::Tls;
@@ -39,9 +41,8 @@ pub struct Options {
     /// At least 1.
     pub shards: u16,
     pub insecure_peers: bool,
-    /// Whether the work of nodes is compared between clusters of different sizes. All nodes then have the same threads, and none makes
-    /// backups.
-    pub is_compared: bool,
+    /// Set for a benchmark. Nodes then have the same threads on any machine, and make no backups.
+    pub bench: Option<Setup>,
 }
 
 impl Options {
@@ -144,6 +145,9 @@ fn write_configs(data: &Path, ports: &[u16], provider: &Provider, tls: &[Tls], o
         http: format!("http://127.0.0.1:{}", ports[usize::from(number - 1)]),
     };
     let members: Vec<Member> = (1..=count).zip(shards.iter().cycle()).map(member).collect();
+    let Setup { smtp, has_stripe_limits, .. } = options.bench.unwrap_or_default();
+    let limits = if has_stripe_limits { RateLimits::STRIPE } else { RateLimits::default() };
+    let (smtp, from) = smtp.map(|server| (format!("smtp://{server}"), "tickets@example.net".to_owned())).unzip();
     let mut configs = Vec::new();
     for ((number, member), tls) in (1..=count).zip(&members).zip(tls) {
         let config = Config {
@@ -164,13 +168,13 @@ fn write_configs(data: &Path, ports: &[u16], provider: &Provider, tls: &[Tls], o
                 ..Limits::default()
             },
             raft: RaftTuning::default(),
-            threads: if options.is_compared { Threads { http: 1, consensus: 1 } } else { share_of_machine(count) },
-            payment: provider.payment(),
+            threads: if options.bench.is_some() { Threads { http: 1, consensus: 1 } } else { share_of_machine(count) },
+            payment: Payment { requests_per_second: limits.account, endpoint_requests_per_second: limits.endpoint, ..provider.payment() },
             site: Site::default(),
             accounts: Accounts { require_second_factor: false, ..Accounts::default() },
             // One origin for all links, because a browser keeps its session by origin.
             public_url: Some(members[0].http.clone()),
-            mail: Mail { dir: Some(data.join("mail")), ..Mail::default() },
+            mail: Mail { smtp: smtp.clone(), from: from.clone(), dir: Some(data.join("mail")), ..Mail::default() },
             allowed_origins: Vec::new(),
             media: Media::default(),
             tickets: TicketKeys::default(),
@@ -179,7 +183,7 @@ fn write_configs(data: &Path, ports: &[u16], provider: &Provider, tls: &[Tls], o
             // Receivers in development run on this machine, too.
             webhooks: Webhooks { allow_private: true },
             beacon: Beacon::default(),
-            backup: Backup { enabled: !options.is_compared, ..Backup::default() },
+            backup: Backup { enabled: options.bench.is_none(), ..Backup::default() },
             tls: tls.clone(),
         };
         let path = config_file(data, config.node);

@@ -65,7 +65,7 @@ pub fn run(args: DevArgs) -> anyhow::Result<ExitCode> {
         }
         std::fs::remove_dir_all(&args.data_dir).with_context(|| format!("cannot remove {}", args.data_dir.display()))?;
     }
-    let options = Options { shards: args.shards, insecure_peers: args.insecure_peers, is_compared: false };
+    let options = Options { shards: args.shards, insecure_peers: args.insecure_peers, bench: None };
     let mut cluster = LocalCluster::start(&args.data_dir, args.port, options)?;
     let runtime = super::runtime(1)?;
     let outcome = runtime.block_on(async {

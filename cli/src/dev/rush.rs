@@ -25,7 +25,7 @@ pub fn run(args: &RushArgs) -> anyhow::Result<ExitCode> {
     };
     let is_empty = boxoffice_node::process::files::is_empty_dir(dir).with_context(|| format!("cannot read {}", dir.display()))?;
     ensure!(is_empty, "{} is not empty: choose a new directory", dir.display());
-    let options = Options { shards: args.shards, insecure_peers: false, is_compared: false };
+    let options = Options { shards: args.shards, insecure_peers: false, bench: None };
     let own = Arc::new(Own(Mutex::new(LocalCluster::start(dir, PORT, options)?)));
     let config = config_file(dir, NodeId(1));
     let ready = crate::runtime(1)?.block_on(own.cluster().wait_until_ready());

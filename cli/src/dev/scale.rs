@@ -1,8 +1,8 @@
-//! The clusters of `boxoffice bench scale`, which `boxoffice_bench::scale` measures.
+//! The clusters that `boxoffice bench scale` and `bench purchase` measure.
 
 use std::path::{Path, PathBuf};
 
-use boxoffice_bench::scale::OwnCluster;
+use boxoffice_bench::scale::{OwnCluster, Setup};
 use boxoffice_cluster_config::ids::NodeId;
 
 use super::cluster::{LocalCluster, Options, config_file};
@@ -14,8 +14,8 @@ const PORT: u16 = 8_200;
 ///
 /// # Errors
 /// When a node does not start.
-pub fn start(dir: &Path, shards: u16) -> anyhow::Result<Box<dyn OwnCluster>> {
-    let options = Options { shards, insecure_peers: false, is_compared: true };
+pub fn start(dir: &Path, setup: Setup) -> anyhow::Result<Box<dyn OwnCluster>> {
+    let options = Options { shards: setup.shards, insecure_peers: false, bench: Some(setup) };
     let mut own = Own(LocalCluster::start(dir, PORT, options)?);
     crate::runtime(1)?.block_on(own.0.wait_until_ready())?;
     Ok(Box::new(own))

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use boxoffice_api::backend::NodeView;
 use boxoffice_api::client::{Client, ClientError};
+use boxoffice_cluster_config::file::Config;
 use boxoffice_ledger::model::members::MemberState;
 use futures::future::join_all;
 use serde_json::Value;
@@ -32,16 +33,12 @@ const BACKUP_FAIL_H: f64 = 24.0 * 7.0;
 /// How far the search index may lag behind the catalog, in seconds.
 const SEARCH_WARN_S: f64 = 5.0;
 const SEARCH_FAIL_S: f64 = 30.0;
-/// How long it may take to sell an event, in minutes, as far as the payment provider limits it.
-const SALE_WARN_MIN: f64 = 30.0;
-/// Requests to the provider per seat: an order has about two, and three requests (card, authorization, capture).
-const REQUESTS_PER_SEAT: f64 = 1.5;
 
-/// Checks all nodes. `payments_max` is the configured number of requests per second to the payment provider.
+/// Checks all nodes. With a node's configuration, also checks how long an on-sale takes.
 ///
 /// # Errors
 /// When no client can be created for the addresses.
-pub async fn check_cluster(target: Target, payments_max: Option<u32>) -> anyhow::Result<Vec<Finding>> {
+pub async fn check_cluster(target: Target, config: Option<&Config>) -> anyhow::Result<Vec<Finding>> {
     let first = Client::new(target.endpoints.clone(), target.token.clone())?;
     let members = match timeout(TIMEOUT, first.members()).await {
         Ok(Ok(members)) => members,
@@ -76,9 +73,9 @@ pub async fn check_cluster(target: Target, payments_max: Option<u32>) -> anyhow:
     let backup = timeout(TIMEOUT, first.get("/backup")).await.ok().and_then(Result::ok);
     findings.push(check_backup(backup.as_ref()));
     findings.extend(backup.as_ref().and_then(check_encryption));
-    if let Some(per_second) = payments_max {
+    if let Some(config) = config {
         let events = timeout(TIMEOUT, first.get("/event?available=true&limit=100")).await;
-        findings.push(check_payments(events.ok().and_then(Result::ok).as_ref(), per_second));
+        findings.extend(super::on_sale::check(config, responded.len() as u32, events.ok().and_then(Result::ok).as_ref()));
     }
     Ok(findings)
 }
@@ -272,25 +269,6 @@ fn check_backup(status: Option<&Value>) -> Finding {
     Finding::new(Verdict::above(hours, BACKUP_WARN_H, BACKUP_FAIL_H), "backup", ALL, format!("{hours:.0} h old"), advice)
 }
 
-/// Checks how fast the payment provider lets an event sell. `events` are those with the highest demand; the one with the most free seats
-/// counts.
-fn check_payments(events: Option<&Value>, per_second: u32) -> Finding {
-    let (check, place) = ("payment rate", "the cluster");
-    let Some(events) = events.and_then(|events| events["data"].as_array()) else {
-        return Finding::new(Verdict::Warn, check, place, "free seats unknown", "check that the cluster is reachable");
-    };
-    let free = |event: &Value| event["sale"]["available"].as_u64().unwrap_or(0);
-    let Some(event) = events.iter().filter(|event| event["sale"]["from_price"]["amount"] != 0).max_by_key(|event| free(event)) else {
-        return Finding::new(Verdict::Ok, check, place, "no event has free seats to pay for", "");
-    };
-    let (name, seats) = (event["name"].as_str().unwrap_or_default(), free(event));
-    let minutes = seats as f64 * REQUESTS_PER_SEAT / f64::from(per_second.max(1)) / 60.0;
-    let detail =
-        format!("{per_second} requests per second: selling the {seats} free seats of \"{name}\" takes at least {minutes:.0} minutes");
-    let advice = "ask the payment provider for a higher limit, some weeks before the sale";
-    Finding::new(Verdict::above(minutes, SALE_WARN_MIN, f64::INFINITY), check, place, detail, advice)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -354,21 +332,6 @@ mod tests {
         let waits = node_responses(None, status(), "boxoffice_queue_beacon_is_late{event=\"evt_7\"} 1\n");
         let found = words(&check_all(&[&waits, &waits, &good]));
         assert_eq!(found[3..], ["fail draw the draw for evt_7 waits for the value of its beacon, which is late"]);
-    }
-
-    #[test]
-    fn the_limit_of_the_payment_provider_is_compared_with_the_free_seats() {
-        let event = |name: &str, available: u32| json!({"name": name, "sale": {"available": available}});
-        let events = json!({"data": [event("Small", 300), event("Large", 94_000), {"name": "Not ready"}]});
-        assert_eq!(
-            words(&[check_payments(Some(&events), 25), check_payments(Some(&events), 100)]),
-            [
-                "warn payment rate 25 requests per second: selling the 94000 free seats of \"Large\" takes at least 94 minutes",
-                "ok payment rate 100 requests per second: selling the 94000 free seats of \"Large\" takes at least 24 minutes"
-            ]
-        );
-        assert_eq!(check_payments(Some(&json!({"data": []})), 25).verdict, Verdict::Ok);
-        assert_eq!(check_payments(None, 25).verdict, Verdict::Warn);
     }
 
     #[test]

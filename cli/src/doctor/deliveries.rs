@@ -11,7 +11,7 @@ const ALL: &str = "the cluster";
 /// The age of the oldest unsent e-mail, in seconds.
 const UNSENT_WARN_S: f64 = 60.0;
 const UNSENT_FAIL_S: f64 = 600.0;
-/// How many times longer e-mails to all ticket holders may wait. They are sent at a limited rate.
+/// How many times longer e-mails to all ticket holders may wait. All others go first.
 const BULK_FACTOR: f64 = 18.0;
 
 /// Connects to the mail server as the node does.
@@ -81,7 +81,7 @@ mod tests {
                 format!("boxoffice_emails_unsent{{queue=\"{queue}\"}} 3\nboxoffice_email_unsent_age_seconds{{queue=\"{queue}\"}} {age_s}");
             found(&metrics).remove(0)
         };
-        assert_eq!(unsent("links", 90), "warn 3 unsent, the oldest for 90 s");
+        assert_eq!(unsent("urgent", 90), "warn 3 unsent, the oldest for 90 s");
         assert_eq!(unsent("transactional", 900), "fail 3 unsent, the oldest for 900 s");
         assert_eq!(unsent("bulk", 900), "ok 3 unsent, the oldest for 900 s");
         assert_eq!(found("boxoffice_webhook_failing_seconds{webhook=\"whk_7\"} 42")[1], "warn whk_7 has been failing for 42 s");

@@ -14,9 +14,9 @@ const STEPS: [(&str, f64, f64); 4] = [
     ("pending_refund", 14.0 * 86_400.0, f64::INFINITY),
 ];
 
-/// The time since the provider's list of events was read to its end, in seconds. An idle cluster reads it once a minute.
-const EVENTS_WARN_S: f64 = 90.0;
-const EVENTS_FAIL_S: f64 = 600.0;
+/// The time since the provider's list of events was read to its end, in seconds. An idle cluster reads it every 10 minutes.
+const EVENTS_WARN_S: f64 = 660.0;
+const EVENTS_FAIL_S: f64 = 1_500.0;
 
 /// After this many events in the provider's list, at least one webhook should have arrived.
 const EVENTS_WITHOUT_WEBHOOK: f64 = 10.0;
@@ -90,7 +90,7 @@ mod tests {
     fn each_problem_with_payments_is_reported() {
         assert!(problems(&["payment_events_total 50", "payment_webhooks_total{result=\"ok\"} 1"]).is_empty());
         assert_eq!(problems(&["payment_account_has_error 1"]), ["fail payment provider: it refuses our requests"]);
-        assert_eq!(problems(&["payment_events_age_seconds 700"]), ["fail payment provider: events read 700 s ago"]);
+        assert_eq!(problems(&["payment_events_age_seconds 1700"]), ["fail payment provider: events read 1700 s ago"]);
         let stuck = ["payments_open{kind=\"capture\"} 3", "payments_open_age_seconds{kind=\"capture\"} 7200"];
         assert_eq!(problems(&stuck), ["fail payments: 3 open captures, the oldest for 120 min"]);
         assert_eq!(

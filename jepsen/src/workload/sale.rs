@@ -36,6 +36,8 @@ const CARDS: [&str; 6] =
     ["pm_test_declined", "pm_test_insufficient_funds", "pm_test_slow", "pm_test_lost_answer", CARD_WITH_BANK, CARD_WITH_BANK];
 /// Further cards for the fault `provider-errors`. They get a 500 every time, also after their key is forgotten.
 const CARDS_WITH_ERRORS: [&str; 3] = ["pm_test_error", "pm_test_error_after", "pm_test_error_late"];
+/// These pay with a confirmation token, for a card whose number starts like this.
+const NUMBERS: [(&str, &str); 2] = [("pm_test_ok", "999900"), (CARD_WITH_BANK, "999903")];
 const CARD_DRAWS: u64 = 24;
 /// The timeout until payments settle after the faults are over.
 const SETTLE: Duration = Duration::from_secs(120);
@@ -71,6 +73,7 @@ pub struct Shop {
     people: Vec<Person>,
     coordinator: String,
     past: PastEvents,
+    provider: Provider,
     /// The holds that buyers tried to pay: the path and the buyer's token.
     tried: Mutex<Vec<(String, String)>>,
     /// The cards that do not simply pay.
@@ -98,7 +101,8 @@ impl Shop {
         let with_errors = CARDS_WITH_ERRORS.into_iter().filter(|_| plan.faults.contains(&Fault::ProviderErrors));
         let cards = CARDS.into_iter().chain(with_errors).collect();
         let past = PastEvents::open(shared, plan, &coordinator, &people).await?;
-        Ok(Self { event, seats, people, coordinator, past, tried: Mutex::default(), cards, books_file: plan.store.join("books.json") })
+        let (provider, books_file) = (Provider::of(cluster)?, plan.store.join("books.json"));
+        Ok(Self { event, seats, people, coordinator, past, provider, tried: Mutex::default(), cards, books_file })
     }
 
     /// Runs one client until it is stopped.
@@ -149,8 +153,12 @@ impl Shop {
         }
         self.tried.lock().unwrap_or_else(PoisonError::into_inner).push((path.clone(), person.token.clone()));
         let card = self.cards.get(buyer.draw.below(CARD_DRAWS) as usize).copied().unwrap_or("pm_test_ok");
+        let number =
+            NUMBERS.iter().find(|(method, _)| *method == card).map(|(_, start)| format!("{start}{:010}", buyer.draw.below(1 << 32)));
+        // The other test methods have no card number, and a provider that is down makes no tokens.
+        let token = self.provider.token(&number.unwrap_or_default()).await.unwrap_or_default();
         let pay = |card: &str| write("confirm", asked.clone(), Method::POST, format!("{path}/pay"), json!({"payment_method": card}));
-        let mut paid = ask(buyer, pay(card)).await;
+        let mut paid = ask(buyer, pay(token.as_str().unwrap_or(card))).await;
         if paid.is_none() && buyer.draw.chance(50) {
             paid = ask(buyer, Write { key: format!("second-card-{name}"), ..pay("pm_test_ok") }).await;
         } else if card == CARD_WITH_BANK && buyer.draw.chance(70) {
@@ -161,7 +169,7 @@ impl Shop {
 
     /// Compares money, orders, tickets and seats, until nothing is in progress at the provider and both sides agree.
     pub async fn balance(&self, shared: &Arc<Shared>) -> anyhow::Result<Verdict> {
-        let (since, provider) = (Instant::now(), Provider::of(&shared.cluster)?);
+        let (since, provider) = (Instant::now(), &self.provider);
         let (ops, files) = (operations(&shared.recorder.records()), self.past.end(shared).await);
         loop {
             let is_overdue = since.elapsed() > SETTLE;
@@ -298,6 +306,9 @@ async fn visit_bank(buyer: &mut Buyer, hold: &str, token: &str) {
         {
             let decision = if buyer.draw.chance(50) { "decision=accept" } else { "decision=decline" };
             let _ = browser.post(url).body(decision).send().await;
+            if let Some(order) = reply.body["order"].as_str().filter(|_| buyer.draw.chance(50)) {
+                buyer.shared.http.send(&Request { path: &format!("/order/{order}"), ..request }).await;
+            }
             return;
         }
         tokio::time::sleep(pause).await;

@@ -59,9 +59,6 @@ pub struct Account {
     /// For a guest: the account that received the tickets. The guest's account can do nothing afterwards.
     #[n(15)]
     pub heir: Option<UserId>,
-    /// For a guest: the number of orders that were covered by an e-mail.
-    #[n(16)]
-    pub invited: u32,
     /// When the account got its present e-mail address.
     #[n(17)]
     pub address_since: Timestamp,

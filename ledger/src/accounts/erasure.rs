@@ -82,6 +82,7 @@ impl AccountLedger {
             | AccountCommand::Access { user, .. }
             | AccountCommand::Session { user, .. }
             | AccountCommand::Password { user, .. }
+            | AccountCommand::MailTickets { user, .. }
             | AccountCommand::Guest { user, .. }
             | AccountCommand::Key { user, .. } => user,
             AccountCommand::Email { .. }

@@ -49,14 +49,13 @@ impl Account {
 impl AccountLedger {
     pub(super) fn guest(&mut self, user: UserId, command: &GuestCommand, changes: &mut Vec<Change>) -> Reply<AccountOutcome> {
         match command {
-            GuestCommand::Open { email, name } => {
-                super::reply_of(check::guest(email, name).and_then(|()| self.open_guest(user, email, name, changes)))
+            GuestCommand::Open { email, name, link, session } => {
+                match (check::guest(email, name).and_then(|()| self.open_guest(user, email, name, *link, changes)), session) {
+                    (Ok(_), Some(session)) => self.session(user, session, changes),
+                    (opened, _) => super::reply_of(opened),
+                }
             }
             GuestCommand::Ask { token } => super::reply_of(self.request_guest_link(user, *token, changes)),
-            GuestCommand::Invited { orders } => super::reply_of(self.change_guest(user, changes, |account| {
-                account.invited = account.invited.max(*orders);
-                Ok(AccountOutcome::Done)
-            })),
             GuestCommand::Claim { request, token, hash } => {
                 self.run_once(request.changes(user.slot()), check::password_hash(hash), |ledger| {
                     ledger.claim_guest(user, *token, hash, changes)
@@ -66,12 +65,22 @@ impl AccountLedger {
         }
     }
 
-    fn open_guest(&mut self, user: UserId, email: &str, name: &str, changes: &mut Vec<Change>) -> Result<AccountOutcome, Rejection> {
+    fn open_guest(
+        &mut self,
+        user: UserId,
+        email: &str,
+        name: &str,
+        link: SecretHash,
+        changes: &mut Vec<Change>,
+    ) -> Result<AccountOutcome, Rejection> {
         self.forget_guests();
         match self.user(user) {
             Some(known) if known.role == Role::Guest && *known.email == *email => return Ok(AccountOutcome::Registered { user }),
             Some(_) => return Err(Rejection::WrongState { detail: "an account with this id exists".into() }),
-            None => self.store(Account::new(user, email.into(), name.into(), String::new(), Role::Guest, self.now)),
+            None => self.store(Account {
+                resets: alloc::vec![Reset { token: link, asked_at: self.now.at }],
+                ..Account::new(user, email.into(), name.into(), String::new(), Role::Guest, self.now)
+            }),
         }
         changes.push(Change::Account { user });
         Ok(AccountOutcome::Registered { user })
@@ -149,18 +158,13 @@ impl AccountLedger {
     /// Updates the indexes of guests after an account or its orders and tickets changed.
     pub(super) fn index_guest(&mut self, user: UserId) {
         let Some(account) = self.accounts.get(&user) else { return };
-        let (key, guest, waits) = ((account.opened, user), account.role == Role::Guest, self.has_unmailed_orders(account));
+        let (key, guest) = ((account.opened, user), account.role == Role::Guest);
         let email = Arc::clone(&account.email);
         self.index_buyer(&email, user, self.is_buyer(user));
         if guest && !self.holdings.contains(&user) {
             self.guests.insert(key);
         } else {
             self.guests.remove(&key);
-        }
-        if waits {
-            self.uninvited.insert(user);
-        } else {
-            self.uninvited.remove(&user);
         }
     }
 
@@ -210,18 +214,12 @@ impl AccountLedger {
         }
     }
 
-    /// Whether a guest has orders that no e-mail covers yet.
-    fn has_unmailed_orders(&self, account: &Account) -> bool {
-        account.is_mailed_guest() && self.order_count(account.id) > account.invited
-    }
-
     /// Checks the indexes of guests against the accounts.
     pub(super) fn check_guests(&self) -> Result<(), String> {
         let accounts = self.accounts.sorted();
         let guests = accounts.iter().filter(|(_, account)| account.role == Role::Guest);
         let idle = guests.clone().filter(|(user, _)| !self.holdings.contains(*user)).map(|(user, account)| (account.opened, **user));
-        let waiting = guests.clone().filter(|(_, account)| self.has_unmailed_orders(account)).map(|(user, _)| **user);
-        if !idle.collect::<BTreeSet<_>>().eq(&self.guests) || !waiting.eq(self.uninvited.iter().copied()) {
+        if !idle.collect::<BTreeSet<_>>().eq(&self.guests) {
             return Err(String::from("an index of the guests does not match the accounts"));
         }
         if guests.clone().filter_map(|(user, account)| Some((account.heir?, **user))).collect::<BTreeSet<_>>() != self.heirs {

@@ -47,7 +47,7 @@ pub use guests::{GUEST_LINK_TTL, GUEST_TTL};
 use holdings::Holdings;
 pub use keys::KEYS_MAX;
 use minicbor::{CborLen, Decode, Encode};
-pub use notice_queues::{Notices, QueuedNotice};
+pub use notice_queues::{Mail, Notices, QueuedNotice};
 pub use notices::{AccessEnded, Notice, NoticeKind};
 pub use passwords::{RESET_TTL, RESETS_MAX};
 pub use sessions::{ROTATION_REPEAT, SESSION_TTL, SESSIONS_MAX};
@@ -93,8 +93,6 @@ pub struct AccountLedger {
     moving: BTreeSet<UserId>,
     /// Guests who bought nothing, by the time their account was created.
     guests: BTreeSet<(Steady, UserId)>,
-    /// Guests with orders that no e-mail covers yet.
-    uninvited: BTreeSet<UserId>,
     /// Guests who bought something, by e-mail address; ascending.
     buyers: CowMap<Arc<str>, Arc<[UserId]>>,
     /// Guests who handed their tickets over, after the account that got them.
@@ -168,15 +166,6 @@ impl AccountLedger {
     /// Accounts with an e-mail change in progress.
     pub fn pending_email_changes(&self) -> impl Iterator<Item = UserId> {
         self.moving.iter().copied()
-    }
-
-    /// Guests with orders that no e-mail covers yet, each with its number of orders.
-    pub fn unmailed_guests(&self) -> impl Iterator<Item = (UserId, u32)> {
-        self.uninvited.iter().map(move |&user| (user, self.order_count(user)))
-    }
-
-    fn order_count(&self, user: UserId) -> u32 {
-        self.orders_of(user, None).count() as u32
     }
 
     pub fn identity(&self) -> &ClusterIdentity {
@@ -297,8 +286,12 @@ impl AccountLedger {
                 Ok(AccountOutcome::Done)
             }),
             AccountCommand::OrderLost { request, email, order } => self.queue_lost_order(*request, email, *order),
-            AccountCommand::Mailed { mail, numbers } => {
-                self.notices.remove(*mail, numbers);
+            AccountCommand::MailTickets { user, order } => {
+                self.queue_tickets(*user, *order);
+                reply_of(Ok(AccountOutcome::Done))
+            }
+            AccountCommand::Mailed { numbers } => {
+                self.notices.remove(numbers);
                 reply_of(Ok(AccountOutcome::Done))
             }
             AccountCommand::Session { user, command } => self.session(*user, command, changes),

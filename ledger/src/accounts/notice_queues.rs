@@ -6,10 +6,25 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::{NOTICE, NOTICES, Notice, hash_record};
-use crate::command::Mail;
 use crate::digest::Accumulator;
 use crate::time::Steady;
 use minicbor::{CborLen, Decode, Encode};
+
+/// The kind of an e-mail, by its priority.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum::IntoStaticStr)]
+#[strum(serialize_all = "snake_case", const_into_str)]
+pub enum Mail {
+    /// Somebody waits for it, or has little time to act on it.
+    Urgent,
+    /// To one person, about their own orders and tickets.
+    Transactional,
+    /// To many people, such as everybody with a ticket for an event.
+    Bulk,
+}
+
+impl Mail {
+    pub const ALL: [Self; 3] = [Self::Urgent, Self::Transactional, Self::Bulk];
+}
 
 /// A notice in its queue.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
@@ -26,7 +41,7 @@ pub struct QueuedNotice {
 /// The queues, indexed by [`Mail`], with their own digest.
 #[derive(Clone, Debug, Default)]
 pub struct Notices {
-    queues: [BTreeMap<u64, Arc<QueuedNotice>>; 2],
+    queues: [BTreeMap<u64, Arc<QueuedNotice>>; 3],
     next_number: u64,
     digest: Accumulator,
 }
@@ -35,6 +50,10 @@ impl Notices {
     /// The notices of a queue, oldest first.
     pub fn waiting(&self, mail: Mail) -> impl ExactSizeIterator<Item = &QueuedNotice> {
         self.queues[mail as usize].values().map(|queued| &**queued)
+    }
+
+    pub fn get(&self, number: u64) -> Option<&Notice> {
+        self.queues.iter().find_map(|queue| Some(&queue.get(&number)?.notice))
     }
 
     pub(super) fn push(&mut self, notice: Notice, queued_at: Steady) {
@@ -48,23 +67,21 @@ impl Notices {
         self.queues[queued.notice.news.mail() as usize].insert(queued.number, Arc::new(queued)).is_none()
     }
 
-    pub(super) fn remove(&mut self, mail: Mail, numbers: &[u64]) {
+    pub(super) fn remove(&mut self, numbers: &[u64]) {
         for number in numbers {
-            if let Some(queued) = self.queues[mail as usize].remove(number) {
+            if let Some(queued) = self.queues.iter_mut().find_map(|queue| queue.remove(number)) {
                 self.digest.remove(hash_record(NOTICE, &*queued));
             }
         }
     }
 
     pub(super) fn remove_where(&mut self, fits: impl Fn(&Notice) -> bool) {
-        for mail in [Mail::Transactional, Mail::Bulk] {
-            let numbers: Vec<u64> = self.waiting(mail).filter(|queued| fits(&queued.notice)).map(|queued| queued.number).collect();
-            self.remove(mail, &numbers);
-        }
+        let numbers: Vec<u64> = self.all().filter(|queued| fits(&queued.notice)).map(|queued| queued.number).collect();
+        self.remove(&numbers);
     }
 
     pub(super) fn all(&self) -> impl Iterator<Item = &QueuedNotice> {
-        self.waiting(Mail::Transactional).chain(self.waiting(Mail::Bulk))
+        Mail::ALL.into_iter().flat_map(|mail| self.waiting(mail))
     }
 
     pub(super) fn accumulator(&self) -> Accumulator {

@@ -1,6 +1,6 @@
 //! Notices: pending e-mails to users. The entry that changes a user's orders, tickets or access also queues a notice, and a worker removes
-//! it after the mail server accepted the e-mail. So a crash loses none, and a burst only makes the queue longer. Notices to all ticket
-//! holders of an event have a separate queue, so that an order confirmation does not wait for 80,000 e-mails about a new date.
+//! it after the mail server accepted the e-mail. So a crash loses none, and a burst only makes the queue longer. Notices are sent in
+//! the order of their [`Mail`], so that an order confirmation does not wait for 80,000 e-mails about a new date.
 
 use alloc::boxed::Box;
 use alloc::string::{String, ToString};
@@ -8,8 +8,8 @@ use alloc::vec::Vec;
 use core::ops::Bound::{Excluded, Included, Unbounded};
 
 use super::purchase::Purchase;
-use super::{Account, AccountLedger, NOTICE, Notices, hash_record};
-use crate::command::{Delivery, Incident, Mail, OrderRecord, Role};
+use super::{Account, AccountLedger, Mail, NOTICE, Notices, hash_record};
+use crate::command::{Delivery, Incident, OrderRecord, Role};
 use crate::cow::CowKey;
 use crate::ids::{EventId, HoldId, OrderId, Request, RequestId, SessionId, TicketId, UserId, WebhookId};
 use crate::model::backup::LostOrder;
@@ -145,6 +145,9 @@ pub enum NoticeKind {
     /// A restore has lost this order of the recipient. The notice belongs to no account.
     #[n(19)]
     OrderLost(#[n(0)] LostOrder),
+    /// Somebody asked for the link to the guest's tickets.
+    #[n(20)]
+    LinkAsked,
 }
 
 /// The access to an account that ended with a new password, or when the user logged out everywhere.
@@ -174,6 +177,7 @@ impl NoticeKind {
     pub(super) fn mail(&self) -> Mail {
         match self {
             Self::Changed { .. } | Self::Refunded { .. } | Self::Lost(_) | Self::Incident(_) | Self::WaitlistEnded => Mail::Bulk,
+            Self::Offered(_) | Self::SeatsHeld(_) | Self::LinkAsked => Mail::Urgent,
             _ => Mail::Transactional,
         }
     }
@@ -214,6 +218,15 @@ impl AccountLedger {
             ledger.queue(Notice { user: UserId(0), event: None, news: NoticeKind::OrderLost(order), to: Some(email.into()) });
             Ok(AccountOutcome::Done)
         })
+    }
+
+    /// An order that has not arrived yet gets its e-mail when it does.
+    pub(super) fn queue_tickets(&mut self, user: UserId, order: Option<OrderId>) {
+        match order.map(|order| self.order(user, order)) {
+            Some(Some(order)) => self.queue(Notice { user, event: Some(order.event), news: NoticeKind::Ordered(order.id), to: None }),
+            Some(None) => {}
+            None => self.queue_access_notice(user, NoticeKind::LinkAsked),
+        }
     }
 
     /// Queues a notice that belongs to no stored record. A repeated delivery queues nothing.

@@ -44,7 +44,6 @@ impl Account {
             email_confirmed: false,
             access_ended_at: Timestamp(0),
             heir: None,
-            invited: 0,
             address_since: now.at,
             former_addresses: Vec::new(),
             erasure: None,
@@ -137,7 +136,7 @@ impl AccountLedger {
         }
         self.index_buyer(&old.email, user, false);
         self.guests.remove(&(old.opened, user));
-        for index in [&mut self.moving, &mut self.erasing, &mut self.uninvited] {
+        for index in [&mut self.moving, &mut self.erasing] {
             index.remove(&user);
         }
     }

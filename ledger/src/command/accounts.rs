@@ -6,23 +6,11 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::{AccessCommand, Audited, Delivery, ErasureCommand, Role, Scopes};
-use crate::ids::{EventId, KeyId, Request, SecretHash, SessionId, UserId, WebhookId};
+use crate::ids::{EventId, KeyId, OrderId, Request, SecretHash, SessionId, UserId, WebhookId};
 use crate::level::Level;
 use crate::model::backup::LostOrder;
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
-
-/// The kind of e-mail that a notice causes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
-#[cbor(index_only)]
-pub enum Mail {
-    /// To one person, about their own orders and tickets.
-    #[n(0)]
-    Transactional,
-    /// To many people, such as everybody with a ticket for an event.
-    #[n(1)]
-    Bulk,
-}
 
 /// Commands of a user group.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
@@ -146,9 +134,15 @@ pub enum AccountCommand {
     #[n(13)]
     Mailed {
         #[n(0)]
-        mail: Mail,
-        #[n(1)]
         numbers: Vec<u64>,
+    },
+    /// Mail an account the tickets of an order again. Without an order, mail a guest the link to all of theirs.
+    #[n(31)]
+    MailTickets {
+        #[n(0)]
+        user: UserId,
+        #[n(1)]
+        order: Option<OrderId>,
     },
     /// A privileged command, with the account and address that sent it.
     #[n(99)]
@@ -228,19 +222,19 @@ pub enum GuestCommand {
         /// For display, at most 120 characters; may be empty.
         #[n(1)]
         name: String,
+        /// Hash of the token in the link that the e-mails about orders will have.
+        #[n(2)]
+        link: SecretHash,
+        /// Opens the guest's first session in the same entry.
+        #[n(3)]
+        session: Option<SessionCommand>,
     },
-    /// A link to the guest's tickets is about to be mailed.
+    /// A new link to the guest's tickets is about to be mailed.
     #[n(1)]
     Ask {
         /// Hash of the token in the link.
         #[n(0)]
         token: SecretHash,
-    },
-    /// An e-mail that covers the guest's first `orders` orders was sent.
-    #[n(2)]
-    Invited {
-        #[n(0)]
-        orders: u32,
     },
     /// Turn the guest into a customer with a password, using the mailed link. Refused if the e-mail address has an account.
     #[n(4)]

@@ -105,6 +105,16 @@ pub enum PaymentCommand {
         #[n(5)]
         bank_time_ms: u64,
     },
+    /// The provider's rate limit has no room for the attempt. It keeps its seats, and waits for its turn.
+    #[n(20)]
+    Queue {
+        #[n(0)]
+        event: EventId,
+        #[n(1)]
+        order: OrderId,
+        #[n(2)]
+        attempt: AttemptId,
+    },
     /// The provider cancelled a failed attempt, or the reservation of an order that was fully refunded before its capture.
     #[n(2)]
     Voided {
@@ -268,6 +278,7 @@ impl PaymentCommand {
     pub fn event(&self) -> EventId {
         match self {
             Self::Note { event, .. }
+            | Self::Queue { event, .. }
             | Self::Voided { event, .. }
             | Self::CaptureFailed { event, .. }
             | Self::Refund { event, .. }
@@ -286,6 +297,7 @@ impl PaymentCommand {
         match self {
             Self::Refund { request, .. } | Self::PaidElsewhere { request, .. } | Self::SellInPerson { request, .. } => Some(*request),
             Self::Note { .. }
+            | Self::Queue { .. }
             | Self::Voided { .. }
             | Self::CaptureFailed { .. }
             | Self::RefundsReported { .. }

@@ -107,9 +107,6 @@ pub enum SeatCommand {
         /// The provider's token for the payment method, at most 255 bytes.
         #[n(6)]
         method: String,
-        /// A keyed hash of the payment card, which has its own limit; `None` = unknown.
-        #[n(7)]
-        card: Option<u64>,
     },
     /// The provider authorized the payment: sell the seats and issue the tickets, in this one entry.
     #[n(7)]
@@ -126,6 +123,9 @@ pub enum SeatCommand {
         /// The provider's own id of the attempt, at most 255 bytes; empty = unknown.
         #[n(4)]
         reference: String,
+        /// A keyed hash of the payment card; `None` = it is no card. If the card is beyond its limit, the attempt fails instead.
+        #[n(5)]
+        card: Option<u64>,
     },
     /// The provider declined for good: the seats are Held again, or Available if the hold has expired.
     #[n(8)]

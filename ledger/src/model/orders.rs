@@ -5,6 +5,7 @@
 //!                          -> Failed       (all of them) -> Cancelled, when the reserved money cannot be captured
 //!                                          (all of them) -> ChargedBack, when a dispute is lost
 //! attempt  Created -> [Unknown ->] [RequiresAction ->] Authorized -> Captured
+//!          Created | Unknown -> Queued, which continues like Created
 //!          live states -> Failed                       Authorized -> Voided | CaptureFailed
 //! refund   Requested -> [Done ->] Failed
 //! ```
@@ -40,8 +41,11 @@ pub const DECLINES_MAX: usize = 3;
 /// The most payment attempts of one order, including those that failed because of the provider or our account there.
 pub const ATTEMPTS_MAX: usize = 10;
 
-/// An attempt fails after this long, unless it is authorized or waits for the buyer.
+/// An attempt fails after this long, unless it is authorized, queued, or waits for the buyer.
 pub const RESPONSE_TIME: Millis = Millis::from_secs(30);
+
+/// An attempt stays queued for at most this long after the latest end of its hold.
+pub const QUEUE_TIME: Millis = Millis::from_mins(60);
 
 /// The end of a hold does not shorten the buyer's time at the bank below this.
 pub const BANK_TIME_MIN: Millis = Millis::from_mins(1);
@@ -56,6 +60,8 @@ pub mod failure {
     pub const TIMED_OUT: &str = "timed_out";
     /// The buyer paid in another way or released the hold, or the payment was cancelled at the provider.
     pub const CANCELLED: &str = "canceled";
+    /// The card has paid for too many tickets of the event.
+    pub const CARD_LIMIT: &str = "card_limit";
     pub const EVENT_CANCELLED: &str = "event_cancelled";
 }
 
@@ -102,7 +108,7 @@ pub struct Attempt {
     pub state: AttemptState,
     #[n(2)]
     pub started_at: Timestamp,
-    /// The start in steady time, from which durations are measured.
+    /// The start in steady time, or when it last left the queue. Durations are measured from it.
     #[n(3)]
     pub begun: Steady,
     /// The provider's token for the payment method.
@@ -249,9 +255,16 @@ impl Attempt {
         }
     }
 
+    /// Moves a live attempt to another live state. The time in the queue counts against neither the provider nor the buyer.
+    pub(crate) fn enter(&mut self, state: AttemptState, now: Steady) {
+        if core::mem::replace(&mut self.state, state) == AttemptState::Queued {
+            (self.begun, self.deadline) = (now, now.plus(RESPONSE_TIME));
+        }
+    }
+
     /// Whether it can still be authorized. Its seats are pinned meanwhile.
     pub fn is_live(&self) -> bool {
-        matches!(self.state, AttemptState::Created | AttemptState::Unknown | AttemptState::RequiresAction)
+        matches!(self.state, AttemptState::Created | AttemptState::Queued | AttemptState::Unknown | AttemptState::RequiresAction)
     }
 
     /// Whether the payment worker still has work to do for it.
@@ -270,14 +283,15 @@ impl Attempt {
         let from = self.state;
         let moves = match state {
             Created => false,
-            Unknown => from == Created,
-            RequiresAction => matches!(from, Created | Unknown),
+            Queued => matches!(from, Created | Unknown) && self.reference.is_empty(),
+            Unknown => matches!(from, Created | Queued),
+            RequiresAction => matches!(from, Created | Queued | Unknown),
             Authorized | Failed => self.is_live(),
             Captured | Voided | CaptureFailed => from == Authorized,
         };
         let repeat = from == state
             || match state {
-                Created | Unknown | RequiresAction => true,
+                Created | Queued | Unknown | RequiresAction => true,
                 Authorized => from == Captured,
                 Failed | Captured | Voided | CaptureFailed => false,
             };
@@ -308,7 +322,8 @@ impl Order {
 
     /// Whether the buyer may start another attempt once the last one has failed.
     pub fn has_attempts_left(&self) -> bool {
-        self.attempts.len() < ATTEMPTS_MAX && self.attempts.iter().filter(|attempt| !attempt.is_our_failure()).count() < DECLINES_MAX
+        let declines = self.attempts.iter().filter(|attempt| !attempt.is_our_failure() && *attempt.code != *failure::CARD_LIMIT);
+        self.attempts.len() < ATTEMPTS_MAX && declines.count() < DECLINES_MAX
     }
 
     /// The attempt whose money was captured.

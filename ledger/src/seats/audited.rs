@@ -105,6 +105,7 @@ fn payment_details(command: &PaymentCommand, outcome: &SeatOutcome) -> Option<De
         }
         PaymentCommand::SellInPerson { order, sale, .. } => (AuditAction::SoldInPerson, text(*order), describe_sale(outcome, sale.tender)),
         PaymentCommand::Note { .. }
+        | PaymentCommand::Queue { .. }
         | PaymentCommand::Voided { .. }
         | PaymentCommand::CaptureFailed { .. }
         | PaymentCommand::RefundsReported { .. }

@@ -20,10 +20,10 @@ pub(super) fn run(tx: &mut Transaction<'_>, command: &SeatCommand) -> Decision {
         }
         SeatCommand::Extend { hold, actor, .. } => new(tx.extend(*hold, *actor)),
         SeatCommand::Release { hold, actor, .. } => new(tx.release(*hold, *actor)),
-        SeatCommand::PayBegin { hold, user, order, attempt, method, card, .. } => {
-            new(tx.pay_begin(*hold, *user, *order, *attempt, method, *card))
+        SeatCommand::PayBegin { hold, user, order, attempt, method, .. } => new(tx.pay_begin(*hold, *user, *order, *attempt, method)),
+        SeatCommand::Confirm { order, attempt, authorized, reference, card, .. } => {
+            tx.confirm(*order, *attempt, *authorized, reference, *card)
         }
-        SeatCommand::Confirm { order, attempt, authorized, reference, .. } => tx.confirm(*order, *attempt, *authorized, reference),
         SeatCommand::PayFail { order, attempt, code, .. } => tx.pay_fail(*order, *attempt, code),
         SeatCommand::PayUnknown { order, attempt, .. } => tx.pay_unknown(*order, *attempt),
         SeatCommand::Captured { order, attempt, .. } => tx.mark_captured(*order, *attempt),
@@ -66,6 +66,7 @@ fn run_payment(tx: &mut Transaction<'_>, command: &PaymentCommand) -> Decision {
         PaymentCommand::Note { order, attempt, reference, action, bank_time_ms, .. } => {
             tx.record_reference(*order, *attempt, reference, action.as_deref().map(|url| (url, Millis(*bank_time_ms))))
         }
+        PaymentCommand::Queue { order, attempt, .. } => tx.queue_attempt(*order, *attempt),
         PaymentCommand::Voided { order, attempt, .. } => tx.mark_voided(*order, *attempt),
         PaymentCommand::CaptureFailed { order, attempt, code, .. } => tx.mark_capture_failed(*order, *attempt, code),
         PaymentCommand::Refund { order, refund, tickets, amount, actor, reason, block, until, step, .. } => {

@@ -92,7 +92,7 @@ impl SeatLedger {
         let fresh = Agenda::of(&self.events);
         must!(fresh.deadlines.first() == agenda.deadlines.first(), "the next deadline does not match the holds");
         must!(fresh.deadlines.first().is_none_or(|first| first > self.now.steady), "a hold is Active after its deadline");
-        must!((&fresh.pinned, &fresh.owed) == (&agenda.pinned, &agenda.owed), "the open attempts do not match the orders");
+        must!((&fresh.queued, &fresh.owed) == (&agenda.queued, &agenda.owed), "the open attempts do not match the orders");
         must!(fresh.give_ups == agenda.give_ups, "the deadlines of attempts do not match the orders");
         must!(fresh.refunds == agenda.refunds, "the open refunds do not match the orders");
         must!(fresh.pending_refunds == agenda.pending_refunds, "the pending refunds do not match the orders");

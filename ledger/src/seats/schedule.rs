@@ -9,8 +9,8 @@ use super::deadlines::{Deadlines, Due};
 use super::event::EventSale;
 use crate::ids::{AttemptId, EventId, HoldId, OrderId, RefundId};
 use crate::model::orders::{Attempt, Order};
-use crate::states::{HoldState, RefundState, SaleState};
-use crate::time::Steady;
+use crate::states::{AttemptState, HoldState, RefundState, SaleState};
+use crate::time::{Steady, Timestamp};
 
 #[derive(Debug, Default)]
 pub(crate) struct Agenda {
@@ -20,8 +20,8 @@ pub(crate) struct Agenda {
     pub(crate) cancelled: Vec<Due>,
     /// Ended holds, ordered by the time of their end.
     pub(crate) ended: VecDeque<(Steady, EventId, HoldId)>,
-    /// Attempts that keep seats pinned, ordered by id.
-    pub(crate) pinned: BTreeSet<(AttemptId, EventId, OrderId)>,
+    /// Attempts that wait for the provider's rate limit, oldest first.
+    pub(crate) queued: BTreeSet<(Timestamp, AttemptId, EventId, OrderId)>,
     /// Attempts that must be captured or cancelled.
     pub(crate) owed: BTreeSet<(AttemptId, EventId, OrderId)>,
     /// When attempts fail, unless they are decided before.
@@ -75,7 +75,7 @@ impl Agenda {
 
     /// Updates the entries of an attempt. The caller has removed its previous deadline.
     pub(crate) fn schedule_attempt(&mut self, event: EventId, order: OrderId, attempt: &Attempt) {
-        set(&mut self.pinned, (attempt.id, event, order), attempt.is_live());
+        set(&mut self.queued, (attempt.started_at, attempt.id, event, order), attempt.state == AttemptState::Queued);
         set(&mut self.owed, (attempt.id, event, order), attempt.is_open() && !attempt.is_live());
         if attempt.is_live() {
             self.give_ups.insert((attempt.deadline, event, order));

@@ -94,7 +94,6 @@ fn pay(number: u128) -> SeatCommand {
         order: order_id(number),
         attempt: attempt_id(number),
         method: "tok_visa".to_string(),
-        card: None,
     }
 }
 
@@ -109,7 +108,7 @@ fn scenario() -> Vec<SeatCommand> {
         SeatCommand::SetSale { request: request(90), event, action: SaleAction::Open },
         hold(1, &[0, 1], &[(0, 2)]),
         pay(1),
-        SeatCommand::Confirm { event, order, attempt: attempt_id(1), authorized: 5000, reference: String::new() },
+        SeatCommand::Confirm { event, order, attempt: attempt_id(1), authorized: 5000, reference: String::new(), card: None },
         SeatCommand::Captured { event, order, attempt: attempt_id(1) },
         hold(2, &[2], &[]),
         pay(2),

@@ -13,6 +13,7 @@ use crate::model::tickets::TicketRecord;
 use crate::outbox::Outbox;
 use crate::outcome::HoldInfo;
 use crate::states::AttemptState;
+use crate::time::Steady;
 use crate::time::{Now, Timestamp};
 
 impl SeatLedger {
@@ -60,11 +61,27 @@ impl SeatLedger {
     }
 
     /// Payment attempts that need the payment worker: at most `pinned` that keep seats pinned, then at most `owed` that must be captured or
-    /// cancelled. Each kind is ordered by id. The cost is proportional to the size of the result.
+    /// cancelled, ordered by id. The cost is proportional to the size of the result.
     pub fn open_attempts(&self, pinned: usize, owed: usize) -> Vec<OpenAttempt> {
+        let mut open = self.attempts_ending_by(Steady(u64::MAX), pinned);
         self.with_agenda(|agenda| {
-            let attempts = agenda.pinned.iter().take(pinned).chain(agenda.owed.iter().take(owed));
-            attempts.filter_map(|&(attempt, event, order)| self.open_attempt(event, order, attempt)).collect()
+            open.extend(agenda.owed.iter().take(owed).filter_map(|&(attempt, event, order)| self.open_attempt(event, order, attempt)))
+        });
+        open
+    }
+
+    /// The first `max` of the attempts that are given up by this time unless they are decided.
+    pub fn attempts_ending_by(&self, time: Steady, max: usize) -> Vec<OpenAttempt> {
+        let last = |event, order| self.open_attempt(event, order, self.event(event)?.orders.get(&order)?.attempts.last()?.id);
+        self.with_agenda(|agenda| {
+            agenda.give_ups.iter().take_while(|due| due.0 <= time).take(max).filter_map(|due| last(due.1, due.2)).collect()
+        })
+    }
+
+    /// The `max` attempts that have waited longest for the provider's rate limit.
+    pub fn queued_attempts(&self, max: usize) -> Vec<OpenAttempt> {
+        self.with_agenda(|agenda| {
+            agenda.queued.iter().take(max).filter_map(|&(_, attempt, event, order)| self.open_attempt(event, order, attempt)).collect()
         })
     }
 

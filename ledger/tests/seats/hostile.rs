@@ -69,8 +69,8 @@ fn of_buyers() -> impl Strategy<Value = SeatCommand> {
                 }
                 6 => SeatCommand::Extend { request, event, hold, actor },
                 7 => SeatCommand::Release { request, event, hold, actor },
-                8 => SeatCommand::PayBegin { request, event, hold, user, order, attempt, method: text, card: Some(c) },
-                9 => SeatCommand::Confirm { event, order, attempt, authorized: a, reference: text },
+                8 => SeatCommand::PayBegin { request, event, hold, user, order, attempt, method: text },
+                9 => SeatCommand::Confirm { event, order, attempt, authorized: a, reference: text, card: Some(c) },
                 10 => SeatCommand::PayFail { event, order, attempt, code: text },
                 11 => SeatCommand::Captured { event, order, attempt },
                 12 => SeatCommand::Void {

@@ -30,6 +30,7 @@ pub fn command(kind: &str, names: &[&str], words: &Words<'_>, request: Request) 
             action: words.get("url").map(repeated),
             bank_time_ms: words.number("bank").unwrap_or(600) * 1000,
         },
+        "postponed" => PaymentCommand::Queue { event, order: order(), attempt: attempt() },
         "voided" => PaymentCommand::Voided { event, order: order(), attempt: attempt() },
         "nocapture" => PaymentCommand::CaptureFailed { event, order: order(), attempt: attempt(), code: code() },
         "refund" => PaymentCommand::Refund {

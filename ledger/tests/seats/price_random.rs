@@ -59,9 +59,9 @@ fn command() -> impl Strategy<Value = SeatCommand> {
             0..=12 => hold_of(Choice::Chosen { seats, areas: of_areas }),
             13 => hold_of(Choice::Best { quantity: places + 1, section: None, max_price: Some(5500), split: flag, accessible: false }),
             14..=16 => SeatCommand::Release { request, event, hold: id, actor: Actor::System },
-            17..=20 => SeatCommand::PayBegin { request, event, hold: id, user: owner, order, attempt, method: "tok".into(), card: None },
+            17..=20 => SeatCommand::PayBegin { request, event, hold: id, user: owner, order, attempt, method: "tok".into() },
             // `Run::step` fills in the authorized amount, and the price at which a step starts.
-            21..=24 => SeatCommand::Confirm { event, order, attempt, authorized: 0, reference: "ref".into() },
+            21..=24 => SeatCommand::Confirm { event, order, attempt, authorized: 0, reference: "ref".into(), card: None },
             25 => SeatCommand::PayFail { event, order, attempt, code: "no".into() },
             26 => SeatCommand::Captured { event, order, attempt },
             27 => SeatCommand::Payment(PaymentCommand::Refund {
@@ -301,12 +301,8 @@ fn one_account_cannot_push_a_price_with_holds() {
             let (order, attempt) = (order_id(&format!("o{round}")), attempt_id("p1"));
             run.step(&(1, hold(next(), round, 1, &[round]))).unwrap();
             let (id, user) = (hold_id(&format!("h{round}")), user_id(1));
-            run.step(&(
-                1,
-                SeatCommand::PayBegin { request: next(), event, hold: id, user, order, attempt, method: "tok".into(), card: None },
-            ))
-            .unwrap();
-            run.step(&(1, SeatCommand::Confirm { event, order, attempt, authorized: 0, reference: String::new() })).unwrap();
+            run.step(&(1, SeatCommand::PayBegin { request: next(), event, hold: id, user, order, attempt, method: "tok".into() })).unwrap();
+            run.step(&(1, SeatCommand::Confirm { event, order, attempt, authorized: 0, reference: String::new(), card: None })).unwrap();
             run.step(&(10, SeatCommand::Reprice { event, level, version: 0, from: 0 })).unwrap();
             if gamed {
                 let (hold, actor) = (hold_id(&format!("h{}", 100 + round)), Actor::User(user_id(9)));

@@ -81,9 +81,9 @@ fn command() -> impl Strategy<Value = SeatCommand> {
             13 => hold_of(chosen(&[], vec![(AreaIndex(0), places + 1)])),
             14 | 15 => hold_of(Choice::Best { quantity: places + 1, section: None, max_price: None, split: flag, accessible: false }),
             16 | 17 => SeatCommand::Release { request, event, hold: id, actor: Actor::System },
-            18..=23 => SeatCommand::PayBegin { request, event, hold: id, user: owner, order, attempt, method: "tok".into(), card: None },
+            18..=23 => SeatCommand::PayBegin { request, event, hold: id, user: owner, order, attempt, method: "tok".into() },
             // `Run::step` fills in the authorized amount.
-            24..=29 => SeatCommand::Confirm { event, order, attempt, authorized: 0, reference: "ref".into() },
+            24..=29 => SeatCommand::Confirm { event, order, attempt, authorized: 0, reference: "ref".into(), card: None },
             30 => SeatCommand::PayFail { event, order, attempt, code: "no".into() },
             31 => SeatCommand::Payment(PaymentCommand::CaptureFailed { event, order, attempt, code: "no".into() }),
             32 | 33 => SeatCommand::Captured { event, order, attempt },

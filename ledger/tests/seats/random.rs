@@ -48,11 +48,17 @@ fn command() -> impl Strategy<Value = SeatCommand> {
             }),
             9 => SeatCommand::Extend { request, event, hold: id, actor },
             10 => SeatCommand::Release { request, event, hold: id, actor },
-            11..=14 => SeatCommand::PayBegin { request, event, hold: id, user, order, attempt, method: "tok".into(), card: card_of(user) },
-            15 | 16 => {
-                SeatCommand::Confirm { event, order, attempt, authorized: [5000, 3000, 6000][usize::from(pick)], reference: String::new() }
-            }
+            11..=14 => SeatCommand::PayBegin { request, event, hold: id, user, order, attempt, method: "tok".into() },
+            15 | 16 => SeatCommand::Confirm {
+                event,
+                order,
+                attempt,
+                authorized: [5000, 3000, 6000][usize::from(pick)],
+                reference: String::new(),
+                card: card_of(user),
+            },
             17 => SeatCommand::PayFail { event, order, attempt, code: "no".into() },
+            18 if flag => SeatCommand::Payment(PaymentCommand::Queue { event, order, attempt }),
             18 => SeatCommand::PayUnknown { event, order, attempt },
             19 => SeatCommand::Captured { event, order, attempt },
             20 => SeatCommand::Void {

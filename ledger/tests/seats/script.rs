@@ -258,11 +258,11 @@ impl Script {
                 order: words.get("order").map_or(OrderId::for_tickets(1, SLOT, number(names[0]) << 16), raw_order),
                 attempt: attempt_id(words.get("attempt").unwrap_or("p1")),
                 method: words.get("method").map_or_else(|| "tok".into(), repeated),
-                card: words.number("card"),
             },
             "confirm" => {
                 let (authorized, reference) = (names[2].parse().unwrap(), words.get("ref").map_or_else(String::new, repeated));
-                SeatCommand::Confirm { event, order: order_id(names[0]), attempt: attempt(1), authorized, reference }
+                let card = words.number("card");
+                SeatCommand::Confirm { event, order: order_id(names[0]), attempt: attempt(1), authorized, reference, card }
             }
             "fail" => {
                 let code = words.get("code").map_or_else(|| "declined".into(), repeated);

@@ -63,7 +63,7 @@ impl Sale {
     /// The owner of a hold buys what it lists.
     fn buy(&mut self, (user, hold): (UserId, HoldId), order: OrderId) {
         let (request, attempt) = (self.request(), AttemptId::new(1, SLOT, 1));
-        let pay = SeatCommand::PayBegin { request, event: event(), hold, user, order, attempt, method: "tok".into(), card: None };
+        let pay = SeatCommand::PayBegin { request, event: event(), hold, user, order, attempt, method: "tok".into() };
         let outcome = self.apply(&pay);
         assert!(matches!(outcome, SeatOutcome::Confirmed(_)), "{outcome:?}");
     }

@@ -20,7 +20,7 @@ pub fn fingerprints(config: &Config, secret: &[u8; 32]) -> BTreeMap<String, u64>
         ("payment.publishable_key", format!("{:?}", payment.publishable_key)),
         ("site", format!("{:?}", config.site)),
         ("payment.authentication_timeout_s", payment.bank_time_ms().to_string()),
-        ("payment.requests_per_second", format!("{:?}", payment.requests_per_second)),
+        ("payment.requests_per_second", format!("{:?}", payment.rate_limits())),
         ("tickets", format!("{:?}", config.tickets)),
         ("accounts", format!("{:?}", config.accounts)),
         ("media.base_url", media.base().to_owned()),

@@ -48,8 +48,7 @@ mod tests {
     #[test]
     fn the_link_becomes_a_button_and_text_stays_text() {
         let orders = "<b>Aida</b>\nhttps://evil.example\n\n";
-        let html =
-            render(&Site::default(), &templates::guest_tickets("a@b".into(), templates::ORDERED, "https://x/#/guest/t", orders), &[]);
+        let html = render(&Site::default(), &templates::guest_tickets("a@b".into(), templates::ASKED, "https://x/#/guest/t", orders), &[]);
         assert!(html.contains("<a href=\"https://x/#/guest/t\"") && html.matches("<a ").count() == 1, "{html}");
         assert!(html.contains("Aida") && !html.contains("<b>") && html.contains("<br/>https://evil.example"), "{html}");
         assert!(html.matches("View your tickets").count() == 1 && html.contains("Anyone with this link"), "{html}");

@@ -10,7 +10,6 @@ use lettre::message::{Attachment, Body, Mailbox, Message, MultiPart, SinglePart}
 
 use super::{Email, Refusal, SendError, html};
 use crate::new_id;
-use crate::tickets::png;
 
 /// The longest line of a message, in bytes.
 const LINE_BYTES_MAX: usize = 998;
@@ -54,11 +53,11 @@ impl Sender {
     /// The HTML form, with the codes of its tickets as inline images.
     fn html(&self, email: &Email) -> Result<MultiPart, SendError> {
         let ids: Vec<String> = email.tickets.iter().map(|_| format!("{:032x}@{}", new_id::entropy(), self.address().domain())).collect();
-        let html = SinglePart::builder().header(ContentType::TEXT_HTML).header(ContentTransferEncoding::Base64);
-        let mut parts = MultiPart::related().singlepart(html.body(html::render(&self.site, email, &ids)));
+        let html = SinglePart::builder().header(ContentType::TEXT_HTML);
+        let mut parts = MultiPart::related().singlepart(html.body(base64(html::render(&self.site, email, &ids).as_bytes())));
         for (ticket, id) in email.tickets.iter().zip(ids) {
-            let image = png::draw(&ticket.code).ok_or_else(|| undeliverable("a ticket's code cannot be drawn"))?;
-            parts = parts.singlepart(Attachment::new_inline(id).body(image, ContentType::parse("image/png").map_err(undeliverable)?));
+            parts = parts
+                .singlepart(Attachment::new_inline(id).body(base64(&ticket.png), ContentType::parse("image/png").map_err(undeliverable)?));
         }
         Ok(parts)
     }
@@ -73,7 +72,7 @@ fn with_attachments(forms: MultiPart, email: &Email) -> Result<MultiPart, SendEr
     let mut parts = MultiPart::mixed().multipart(forms);
     for (at, page) in pages.into_iter().enumerate() {
         let kind = ContentType::parse("application/pdf").map_err(undeliverable)?;
-        parts = parts.singlepart(Attachment::new(format!("ticket-{}.pdf", at + 1)).body(page.clone(), kind));
+        parts = parts.singlepart(Attachment::new(format!("ticket-{}.pdf", at + 1)).body(base64(page), kind));
     }
     Ok(parts)
 }
@@ -96,6 +95,10 @@ fn mailbox(setting: &str, text: &str) -> anyhow::Result<Mailbox> {
 /// The address with its domain in punycode, which every mail server understands.
 fn with_ascii_domain(address: &Address) -> Option<Address> {
     Address::new(address.user(), idna::domain_to_ascii(address.domain()).ok()?).ok()
+}
+
+fn base64(bytes: &[u8]) -> Body {
+    Body::new_with_encoding(bytes.to_vec(), ContentTransferEncoding::Base64).unwrap_or_else(Body::new)
 }
 
 /// The text is encoded only if it must be. An encoding splits long lines, and people copy links from the files of a development cluster.

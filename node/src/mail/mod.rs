@@ -5,6 +5,7 @@ mod html;
 pub mod incidents;
 mod message;
 pub mod notices;
+mod pool;
 mod retries;
 mod smtp;
 mod stats;
@@ -50,7 +51,8 @@ pub struct MailedTicket {
     /// Section, row, seat and ticket type.
     pub place: String,
     pub colors: Colors,
-    pub code: String,
+    /// Its QR code.
+    pub png: Vec<u8>,
     /// Its page for printers; `None` if the fonts lack some of its letters.
     pub pdf: Option<Vec<u8>>,
 }
@@ -81,20 +83,15 @@ pub enum SendError {
 }
 
 /// What a refusal says about the chances of an e-mail.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, minicbor::Encode, minicbor::Decode)]
-#[cbor(index_only)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refusal {
     /// The recipient does not exist, or the address cannot be used.
-    #[n(0)]
     Undeliverable,
     /// The server calls it permanent, but does not say whose fault it is.
-    #[n(1)]
     Permanent,
     /// The server asks for another try.
-    #[n(2)]
     Temporary,
     /// The server names a reason that an operator can remove, such as a quota, or that we may not relay.
-    #[n(3)]
     Policy,
 }
 
@@ -108,6 +105,14 @@ impl From<Failure> for SendError {
 pub trait Mailer: Send + Sync {
     /// Sends an e-mail, or stores it for sending. Once this returns, a crash of this node does not lose it.
     async fn send(&self, email: Email) -> Result<(), SendError>;
+
+    /// How many e-mails it sends at a time.
+    fn connections(&self) -> usize {
+        4
+    }
+
+    /// Closes connections that have not been used for a while.
+    fn close_idle(&self) {}
 
     /// Tests whether e-mails can be sent, without sending one. Returns where they go, for people.
     async fn probe(&self) -> Result<String, SendError>;
@@ -180,22 +185,19 @@ pub mod templates {
     #[derive(Clone, Copy, Debug)]
     pub struct Reason(&'static str);
 
-    /// They placed an order.
-    pub const ORDERED: Reason = Reason("Thank you for your order.");
     /// The link was requested for their address.
     pub const ASKED: Reason = Reason("You requested the link to your tickets.");
     /// They logged out everywhere, which also disabled the links in earlier e-mails.
     pub const ENDED: Reason = Reason("You logged out everywhere, so the links in earlier e-mails no longer work. This is your new link.");
 
+    /// What follows the link in the e-mails of guests.
+    pub const ABOUT_GUEST_LINK: &str = "Anyone with this link can use your tickets, so do not share it. You can also use it to create \
+        an account, or to add the tickets to an existing one.\n\n\
+        If you did not order any tickets, someone mistyped their e-mail address. Ignore this e-mail.\n";
+
     /// A link to a guest's tickets.
     pub fn guest_tickets(to: String, reason: Reason, link: &str, orders: &str) -> Email {
-        let text = format!(
-            "{}\n\n{orders}View your tickets:\n\n{link}\n\n\
-             Anyone with this link can use your tickets, so do not share it. You can also use it to create an account, \
-             or to add the tickets to an existing one.\n\n\
-             If you did not order any tickets, someone mistyped their e-mail address. Ignore this e-mail.\n",
-            reason.0
-        );
+        let text = format!("{}\n\n{orders}View your tickets:\n\n{link}\n\n{ABOUT_GUEST_LINK}", reason.0);
         Email::new(to, "Your tickets", text).with_button("View your tickets", link)
     }
 

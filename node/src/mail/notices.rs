@@ -3,7 +3,7 @@
 use boxoffice_api::backend::{EventView, SaleStage, TicketView};
 use boxoffice_api::pages::palette::{self, Colors};
 use boxoffice_ledger::accounts::{AccountLedger, Notice, NoticeKind};
-use boxoffice_ledger::command::{EventStatus, OrderRecord};
+use boxoffice_ledger::command::{EventStatus, OrderRecord, Role};
 use boxoffice_ledger::ids::OrderId;
 use boxoffice_ledger::model::backup::LostOrder;
 use boxoffice_ledger::model::plan::Plan;
@@ -12,8 +12,8 @@ use boxoffice_ledger::money::Money;
 use boxoffice_ledger::outcome::HoldInfo;
 use boxoffice_ledger::time::Timestamp;
 
-use super::{Email, MailedTicket};
-use crate::tickets::{NO_DATE, Printed, pdf, type_name, with_tax};
+use super::{Email, MailedTicket, templates};
+use crate::tickets::{NO_DATE, Printed, Symbol, pdf, png, type_name, with_tax};
 
 /// How the money of a refund reaches the buyer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -79,7 +79,8 @@ pub fn render(notice: &Notice, ledger: &AccountLedger, event: &EventView, ticket
         // The other e-mails are in `templates`.
         _ => return None,
     };
-    let text = format!("{text}\nYour tickets: {tickets}\n");
+    let about_link = if account.role == Role::Guest { templates::ABOUT_GUEST_LINK } else { "" };
+    let text = format!("{text}\nView your tickets:\n\n{tickets}\n\n{about_link}");
     Some(Email::new(account.email.to_string(), subject, text).with_button("View your tickets", tickets))
 }
 
@@ -188,17 +189,16 @@ pub fn ordered(ledger: &AccountLedger, event: &EventView, order: &OrderRecord) -
     format!("{}{places}Total: {total}\nOrder number: {}\n{receipt}{}", facts(event), order.id, contact.unwrap_or_default())
 }
 
-/// A ticket for an e-mail; `None` if it has no code. Drawing its page reads the whole plan, so call this on a thread that may block.
+/// A ticket for an e-mail; `None` if it has no code. Drawing takes a while, so call this in the background.
 pub fn mailed(view: TicketView, plan: Option<&Plan>) -> Option<MailedTicket> {
-    let (event, code) = (view.event?, view.code?);
-    let page =
-        plan.and_then(|plan| pdf::draw(&Printed { ticket: &view.ticket, event: &event.event, venue: &event.venue, plan, code: &code }));
+    let (event, symbol) = (view.event?, &Symbol::of(&view.code?)?);
+    let page = plan.and_then(|plan| pdf::draw(&Printed { ticket: &view.ticket, event: &event.event, venue: &event.venue, plan, symbol }));
     Some(MailedTicket {
         event: event.event.name.clone(),
         when_and_where: format!("{}, {}", start(&event), event.venue.name),
         place: place(&event, &view.ticket),
         colors: Colors::of(palette::of(&event.event)),
-        code,
+        png: png::draw(symbol)?,
         pdf: page,
     })
 }

@@ -52,9 +52,10 @@ impl<K: Ord + Copy> Retries<K> {
         self.refused.get(key).is_none_or(|refused| refused.next <= Instant::now())
     }
 
-    /// Removes an e-mail that is not tried any more.
-    pub fn forget(&mut self, key: &K) {
-        self.refused.remove(key);
+    /// Removes the e-mails that are due, but no longer exist.
+    pub fn retain_due(&mut self, exists: impl Fn(&K) -> bool) {
+        let now = Instant::now();
+        self.refused.retain(|key, refused| refused.next > now || exists(key));
     }
 
     /// Records the result of a try: whether the server accepted an e-mail, or there was nothing to send. Returns whether the e-mail is done

@@ -14,17 +14,14 @@ use lettre::transport::smtp::authentication::{Credentials, DEFAULT_MECHANISMS};
 use lettre::transport::smtp::client::{AsyncSmtpConnection, TlsParameters};
 use lettre::transport::smtp::extension::{ClientId, Extension, MailBodyParameter, MailParameter};
 use lettre::transport::smtp::{Error, commands};
-use parking_lot::Mutex;
 
 use super::message::{Sender, recipient, undeliverable};
+use super::pool::Pool;
 use super::{Email, Mailer, Refusal, SendError};
 
-/// The time limit of an e-mail, including a new connection.
+/// The time limit of an e-mail, and that of a new connection.
 const TIMEOUT: Duration = Duration::from_secs(30);
-/// The time limit of the test whether an idle connection still works. A firewall may have dropped it silently.
-const IDLE_TEST_TIMEOUT: Duration = Duration::from_secs(2);
-/// The most connections that are kept for later e-mails.
-const IDLE_MAX: usize = 10;
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(15);
 
 pub struct SmtpMailer {
     server: MailServer,
@@ -33,7 +30,7 @@ pub struct SmtpMailer {
     hello: ClientId,
     credentials: Option<Credentials>,
     sender: Sender,
-    idle: Mutex<Vec<AsyncSmtpConnection>>,
+    pool: Pool,
 }
 
 impl SmtpMailer {
@@ -52,31 +49,16 @@ impl SmtpMailer {
         let tls = tls.transpose().context("cannot set up TLS for mail.smtp")?;
         let name = server.hello_name.clone().or_else(|| public_url.and_then(public_host));
         let hello = ClientId::Domain(name.unwrap_or_else(|| sender.address().domain().to_owned()));
-        Ok(Self { server, tls, hello, credentials, sender, idle: Mutex::default() })
+        Ok(Self { server, tls, hello, credentials, sender, pool: Pool::new(config.connections) })
     }
 
-    async fn transmit(&self, email: &Email) -> Result<(), SendError> {
-        let to = recipient(email)?;
-        let mut connection = self.connection().await?;
-        let message = self.sender.message(&to, email, connection.server_info().supports_feature(Extension::EightBitMime))?;
-        self.start_transaction(&mut connection, to, !message.is_ascii()).await?;
+    /// Sends an e-mail whose transaction has started.
+    async fn transmit(connection: &mut AsyncSmtpConnection, message: &[u8]) -> Result<(), SendError> {
         connection.command(commands::Data).await.map_err(|error| refused("the e-mail", &error))?;
-        connection.message(&message).await.map_err(|error| refused("the e-mail", &error))?;
-        let mut idle = self.idle.lock();
-        if idle.len() < IDLE_MAX {
-            idle.push(connection);
-        }
-        Ok(())
+        connection.message(message).await.map(drop).map_err(|error| refused("the e-mail", &error))
     }
 
-    /// An idle connection that still works, or a new one.
-    async fn connection(&self) -> Result<AsyncSmtpConnection, SendError> {
-        let idle = self.idle.lock().pop();
-        if let Some(mut connection) = idle
-            && tokio::time::timeout(IDLE_TEST_TIMEOUT, connection.test_connected()).await == Ok(true)
-        {
-            return Ok(connection);
-        }
+    async fn connect(&self) -> Result<AsyncSmtpConnection, SendError> {
         let MailServer { host, port, encryption, .. } = &self.server;
         let tls = self.tls.clone().filter(|_| *encryption == Encryption::Tls);
         let connected = AsyncSmtpConnection::connect_tokio1((host.as_str(), *port), Some(TIMEOUT), &self.hello, tls, None).await;
@@ -114,7 +96,7 @@ impl SmtpMailer {
 
     /// Starts an e-mail to the sender, because many servers check the sender and the greeting only when they know the recipient.
     async fn try_transaction(&self) -> Result<String, SendError> {
-        let mut connection = self.connection().await?;
+        let mut connection = self.connect().await?;
         match self.start_transaction(&mut connection, self.sender.address().clone(), false).await {
             // The sender need not have a mailbox.
             Ok(()) | Err(SendError::Refused(_, Refusal::Undeliverable | Refusal::Permanent | Refusal::Temporary)) => {}
@@ -129,17 +111,47 @@ impl SmtpMailer {
 #[async_trait]
 impl Mailer for SmtpMailer {
     async fn send(&self, email: Email) -> Result<(), SendError> {
-        in_time(self.transmit(&email)).await
+        let to = recipient(&email)?;
+        loop {
+            let mut lease = self.pool.lease().await;
+            let (mut connection, is_reused) = match lease.connection.take() {
+                Some(connection) => (connection, true),
+                None => match Box::pin(in_time(CONNECT_TIMEOUT, self.connect())).await {
+                    Ok(connection) => (connection, false),
+                    Err(error) => {
+                        lease.refused().then_some(()).ok_or(error)?;
+                        continue;
+                    }
+                },
+            };
+            let message = self.sender.message(&to, &email, connection.server_info().supports_feature(Extension::EightBitMime))?;
+            match in_time(TIMEOUT, self.start_transaction(&mut connection, to.clone(), !message.is_ascii())).await {
+                // Servers end a connection after some time, or some e-mails.
+                Err(SendError::Unavailable(_)) if is_reused => continue,
+                started => started?,
+            }
+            in_time(TIMEOUT, Self::transmit(&mut connection, &message)).await?;
+            lease.connection = Some(connection);
+            return Ok(());
+        }
+    }
+
+    fn connections(&self) -> usize {
+        self.pool.size()
+    }
+
+    fn close_idle(&self) {
+        self.pool.close_idle();
     }
 
     async fn probe(&self) -> Result<String, SendError> {
-        in_time(self.try_transaction()).await
+        in_time(TIMEOUT, self.try_transaction()).await
     }
 }
 
-async fn in_time<T>(work: impl Future<Output = Result<T, SendError>>) -> Result<T, SendError> {
-    let late = |_| Err(SendError::Unavailable(format!("the mail server did not respond within {} s", TIMEOUT.as_secs())));
-    tokio::time::timeout(TIMEOUT, work).await.unwrap_or_else(late)
+async fn in_time<T>(limit: Duration, work: impl Future<Output = Result<T, SendError>>) -> Result<T, SendError> {
+    let late = |_| Err(SendError::Unavailable(format!("the mail server did not respond within {} s", limit.as_secs())));
+    tokio::time::timeout(limit, work).await.unwrap_or_else(late)
 }
 
 /// The host of a URL, if it is a name in the DNS. Large mail servers refuse a greeting with any other.

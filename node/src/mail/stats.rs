@@ -1,9 +1,6 @@
-//! What the workers that send e-mails on this node report for its metrics.
+//! What the sender of this node reports for its metrics.
 
 use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::Instant;
-
-use parking_lot::Mutex;
 
 use super::SendError;
 
@@ -12,8 +9,6 @@ pub struct MailStats {
     sent: AtomicU64,
     failed: AtomicU64,
     given_up: AtomicU64,
-    /// The number of requested links that are not sent yet, and since when the oldest one waits.
-    pub links: Mutex<(usize, Option<Instant>)>,
 }
 
 impl MailStats {

@@ -31,6 +31,8 @@ use crate::standby::Standby;
 /// State of an attempt at the provider, as of now.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ProviderStatus {
+    /// The rate limit has no room for its creation, so this call did nothing: try again later.
+    RateLimited,
     /// The buyer has to do something, such as 3-D Secure.
     RequiresAction {
         /// The provider's page for that.
@@ -41,6 +43,8 @@ pub enum ProviderStatus {
     Authorized {
         /// In minor units.
         amount: u64,
+        /// The fingerprint of the card, which is the same for each of its tokens. `None` if it is no card, and in events.
+        card: Option<String>,
     },
     /// The money was taken.
     Captured {
@@ -117,7 +121,7 @@ pub struct Origin {
 }
 
 /// State of an attempt, and the provider's own id of it. The id is empty when the provider refused to create anything; the state is then
-/// [`ProviderStatus::Declined`].
+/// [`ProviderStatus::Declined`] or [`ProviderStatus::RateLimited`].
 pub type ProviderAttempt = (ProviderStatus, String);
 
 /// An attempt of this cluster, as the provider has it.
@@ -177,11 +181,6 @@ pub trait PaymentProvider: Send + Sync + 'static {
         false
     }
 
-    /// A fingerprint of the card behind a payment method, the same for each token of the card; `None` if it is not a card.
-    async fn card(&self, _method: &str) -> Result<Option<String>, NoResponse> {
-        Ok(None)
-    }
-
     /// Creates and confirms the attempt, to be captured later. While the provider remembers the key, a repeat returns the current state.
     async fn authorize(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse>;
 
@@ -233,7 +232,7 @@ pub trait PaymentProvider: Send + Sync + 'static {
 /// # Errors
 /// When a file with a secret cannot be read, or TLS cannot be set up.
 pub fn open(config: &Config, standby: Standby) -> anyhow::Result<(Arc<dyn PaymentProvider>, Arc<Pacer>)> {
-    let pacer = Arc::new(Pacer::new(config.payment.requests_per_second));
+    let pacer = Arc::new(Pacer::new(config.payment.rate_limits()));
     let provider = open_with(config, Arc::clone(&pacer), standby)?;
     Ok((provider, pacer))
 }

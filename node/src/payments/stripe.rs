@@ -24,7 +24,7 @@ use tokio::sync::Semaphore;
 pub use amounts::{has_valid_decimals, minor_units, payable};
 pub use events::receive;
 use reading::is_reference;
-pub use wire::API_VERSION;
+pub use wire::{API_VERSION, endpoint};
 use wire::{ApiResponse, Wire};
 
 use super::events::{Events, ProviderEvent};
@@ -63,8 +63,9 @@ const PAGES_MAX: usize = 20;
 /// Stripe's limit for a value in metadata, in characters.
 const METADATA_MAX: usize = 500;
 
-/// Includes the latest charge in each response: it has the refunded amount.
+/// Includes the latest charge in each response: it has the card and the refunded amount.
 const EXPAND: (&str, &str) = ("expand[]", "latest_charge");
+const EXPAND_LIST: (&str, &str) = ("expand[]", "data.latest_charge");
 
 /// Address, keys and settings of the provider.
 pub struct Access {
@@ -125,7 +126,9 @@ impl StripeProvider {
         let intent = match self.wire.post(&format!("{INTENTS}/{reference}/{verb}"), None, &[EXPAND]).await {
             Ok(ApiResponse::Object { object, .. }) => object,
             // On standby nothing was sent, but the original cluster has usually taken this step.
-            Ok(ApiResponse::Denied(_)) | Err(NoResponse) if !self.wire.standby.is_on() => return Err(NoResponse),
+            Ok(ApiResponse::Denied(_) | ApiResponse::RateLimited) | Err(NoResponse) if !self.wire.standby.is_on() => {
+                return Err(NoResponse);
+            }
             _ => self.intent(reference).await?.ok_or(NoResponse)?,
         };
         reading::payment_status(&intent).ok_or(NoResponse)
@@ -151,7 +154,7 @@ impl StripeProvider {
         let (attempt, since) = (charge.origin.attempt.to_string(), charge.begun_s.saturating_sub(SEARCH_MARGIN_S).to_string());
         let mut after = None;
         for _ in 0..pages_max {
-            let page = self.wire.list(INTENTS, &[("created[gte]", &since)], after.as_deref()).await?.ok_or(NoResponse)?;
+            let page = self.wire.list(INTENTS, &[("created[gte]", &since), EXPAND_LIST], after.as_deref()).await?.ok_or(NoResponse)?;
             if let Some(found) = page.objects.iter().rfind(|intent| intent["metadata"]["attempt"] == attempt) {
                 return reading::attempt(found).map(Some);
             }
@@ -193,19 +196,6 @@ impl PaymentProvider for StripeProvider {
         true
     }
 
-    async fn card(&self, method: &str) -> Result<Option<String>, NoResponse> {
-        if !is_reference(method) {
-            return Ok(None);
-        }
-        // A payment with an unknown method is refused too, with a reason.
-        let (objects, fingerprint) = match method.starts_with(CONFIRMATION_TOKEN) {
-            true => ("confirmation_tokens", "/payment_method_preview/card/fingerprint"),
-            false => ("payment_methods", "/card/fingerprint"),
-        };
-        let found = self.wire.get(&format!("/v1/{objects}/{method}"), &[]).await?;
-        Ok(found.and_then(|object| object.pointer(fingerprint)?.as_str().map(str::to_owned)))
-    }
-
     async fn authorize(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse> {
         let (key, amount) = (charge.origin.attempt.to_string(), amounts::write(charge.total));
         let currency = charge.total.currency.code().to_ascii_lowercase();
@@ -242,6 +232,7 @@ impl PaymentProvider for StripeProvider {
                 reading::attempt(&object)
             }
             ApiResponse::Refused(error) => Ok(self.refused_attempt(charge, &error)),
+            ApiResponse::RateLimited => Ok((ProviderStatus::RateLimited, String::new())),
             ApiResponse::Denied(_) => Ok(provider_error()),
             ApiResponse::KeySpent => Ok(self.search(charge, SPENT_KEY_PAGES_MAX).await?.unwrap_or_else(provider_error)),
         }
@@ -278,7 +269,7 @@ impl PaymentProvider for StripeProvider {
         match self.wire.post(REFUNDS, Some(&format!("{id}-{amount}")), &form).await? {
             ApiResponse::Object { object, .. } => reading::refund(&object).map(Refunding::Created),
             ApiResponse::Refused(error) => Ok(Refunding::Refused(reading::code(&error))),
-            ApiResponse::Denied(_) => Err(NoResponse),
+            ApiResponse::Denied(_) | ApiResponse::RateLimited => Err(NoResponse),
             ApiResponse::KeySpent => Ok(Refunding::Undecided),
         }
     }
@@ -293,7 +284,7 @@ impl PaymentProvider for StripeProvider {
 
     async fn list(&self, since_s: u64, after: Option<&str>) -> Result<Payments, NoResponse> {
         let since = since_s.to_string();
-        let query = [("created[gte]", since.as_str()), ("expand[]", "data.latest_charge")];
+        let query = [("created[gte]", since.as_str()), EXPAND_LIST];
         let page = self.wire.list(INTENTS, &query, after).await?.ok_or(NoResponse)?;
         let payments = page.objects.iter().filter_map(|intent| reading::payment(intent, &self.cluster)).collect::<Result<_, _>>()?;
         Ok(Payments { payments, next: page.next })

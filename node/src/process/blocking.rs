@@ -1,6 +1,12 @@
-//! File I/O on a thread that may block, so that it does not delay requests.
+//! File I/O and long computations on other threads, so that they do not delay requests.
 
 use std::io;
+use std::sync::LazyLock;
+
+use tokio::runtime::{Builder, Runtime};
+
+/// Nice value of the background threads, from 0 (normal priority) to 19 (lowest).
+const NICE: i32 = 10;
 
 thread_local! {
     /// Whether this thread runs a simulation, which must not depend on other threads.
@@ -21,4 +27,24 @@ pub async fn blocking<T: Send + 'static>(work: impl FnOnce() -> io::Result<T> + 
         return work();
     }
     tokio::task::spawn_blocking(work).await.map_err(io::Error::other)?
+}
+
+/// Computes on a thread with a low priority, which gets little CPU time while requests need it.
+///
+/// # Errors
+/// `Other` if `work` panicked, or the threads cannot be set up.
+pub async fn in_background<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> io::Result<T> {
+    static THREADS: LazyLock<io::Result<Runtime>> = LazyLock::new(|| {
+        // On Linux this changes the calling thread only. The work does not depend on it.
+        let lower = || _ = rustix::process::nice(NICE);
+        Builder::new_current_thread()
+            .thread_name("background")
+            .max_blocking_threads(super::scheduling::cores())
+            .on_thread_start(lower)
+            .build()
+    });
+    if IS_SIMULATION.get() {
+        return Ok(work());
+    }
+    THREADS.as_ref().map_err(io::Error::other)?.spawn_blocking(work).await.map_err(io::Error::other)
 }

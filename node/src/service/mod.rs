@@ -17,7 +17,7 @@ pub mod tickets;
 pub mod workers;
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{Backend, BackendResult, Caller, Context, Failure, Freshness, Read, Revision, Written};
@@ -44,6 +44,8 @@ const MIN_REVISION_WAIT: Duration = Duration::from_millis(500);
 
 /// Everything that a request may need.
 pub struct Service {
+    /// For work that outlives its request.
+    pub this: Weak<Self>,
     pub node: NodeId,
     /// How many groups of each kind there are.
     pub counts: GroupCounts,

@@ -9,26 +9,23 @@ use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_cluster_config::request_tag::RequestTag;
 use boxoffice_cluster_config::vital;
-use boxoffice_ledger::command::Mail;
 use boxoffice_ledger::machine::Machine;
 use tokio::task::{JoinError, JoinSet};
 
 use super::{Applied, Service};
 use super::{accounts, archive, backup, booking, catalog, changes, cluster, mail, media, payments, queue, tickets};
-use crate::service::mail::links::LinkRequest;
 
 /// The pause after a failure, and the polling interval without a notification.
 pub(super) const PAUSE: Duration = Duration::from_millis(500);
 
 /// Starts all workers of this node. If one of them panics, the process ends.
-pub fn start(service: &Arc<Service>, links: tokio::sync::mpsc::Receiver<LinkRequest>) {
+pub fn start(service: &Arc<Service>) {
     let mut workers = of_ledgers(service);
     workers.spawn(catalog::search_worker::run(Arc::clone(service)));
     workers.spawn(media::fetch_worker::run(Arc::clone(service)));
     workers.spawn(backup::jobs_worker::run(Arc::clone(service)));
     workers.spawn(queue::draw_worker::run(Arc::clone(service)));
     workers.spawn(accounts::admin_worker::run(Arc::clone(service)));
-    workers.spawn(mail::links_worker::run(Arc::clone(service), links));
     for group in service.followable_groups().filter(|group| service.has_group(*group)) {
         workers.spawn(changes::webhooks_worker::run(Arc::clone(service), group));
     }
@@ -53,12 +50,7 @@ pub fn of_ledgers(service: &Arc<Service>) -> JoinSet<()> {
     workers.spawn(catalog::views_worker::run(Arc::clone(service)));
     workers.spawn(queue::join_lists_worker::run(Arc::clone(service)));
     workers.spawn(archive::files_worker::run(Arc::clone(service)));
-    for &group in service.replicas.users.keys() {
-        workers.spawn(mail::guests_worker::run(Arc::clone(service), group));
-        for mail in [Mail::Transactional, Mail::Bulk] {
-            workers.spawn(mail::notices_worker::run(Arc::clone(service), group, mail));
-        }
-    }
+    workers.spawn(mail::sender_worker::run(Arc::clone(service)));
     for &group in service.replicas.events.keys() {
         workers.spawn(tickets::outbox_worker::run(Arc::clone(service), group));
         workers.spawn(payments::reconcile_worker::run(Arc::clone(service), group));

@@ -6,10 +6,8 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
 use boxoffice_cluster_config::limits::PLAN_CHUNK_BYTES;
-use boxoffice_ledger::accounts::AccountLedger;
-use boxoffice_ledger::command::{
-    AccountCommand, ArchiveCommand, ArchiveFile, Choice, HoldBounds, Mail, SaleAction, SaleTerms, SeatCommand,
-};
+use boxoffice_ledger::accounts::{AccountLedger, Mail};
+use boxoffice_ledger::command::{AccountCommand, ArchiveCommand, ArchiveFile, Choice, HoldBounds, SaleAction, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, Request, RequestId, Slot, UserId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::plan::{Level, LevelIndex, Plan, Point, Row, Seat, SeatIndex, SeatKind, Section, encode_plan};
@@ -112,8 +110,8 @@ impl Season {
         let (choice, bounds) = (Choice::Chosen { seats, areas: Vec::new() }, HoldBounds::default());
         let commands = [
             SeatCommand::Hold { request: self.request(), event, hold, user, choice, expect_total: None, promo: None, bounds },
-            SeatCommand::PayBegin { request: self.request(), event, hold, user, order, attempt, method, card: Some(self.draw() as u64) },
-            SeatCommand::Confirm { event, order, attempt, authorized, reference },
+            SeatCommand::PayBegin { request: self.request(), event, hold, user, order, attempt, method },
+            SeatCommand::Confirm { event, order, attempt, authorized, reference, card: Some(self.draw() as u64) },
             SeatCommand::Captured { event, order, attempt },
         ];
         commands.iter().try_for_each(|command| self.apply(command).map(drop))
@@ -128,7 +126,7 @@ impl Season {
             self.apply(&SeatCommand::OutboxAck { acks: numbers.last().map(|last| (target, *last)).into_iter().collect() })?;
         }
         let numbers = self.accounts.notices().waiting(Mail::Transactional).map(|queued| queued.number).collect();
-        self.accounts.apply(self.at, &AccountCommand::Mailed { mail: Mail::Transactional, numbers }, &mut Vec::new());
+        self.accounts.apply(self.at, &AccountCommand::Mailed { numbers }, &mut Vec::new());
         Ok(())
     }
 

@@ -29,7 +29,6 @@ use crate::changes::webhooks::WebhookSender;
 use crate::cluster::certificates::Certificates;
 use crate::feed::Feed;
 use crate::payments::PaymentProvider;
-use crate::payments::pacer::Pacer;
 use crate::queue::join_list::JoinLists;
 use crate::replica::{Replica, Replicas};
 use crate::service::Service;
@@ -89,7 +88,7 @@ impl Node {
         let raft = Arc::new(RaftNode::open(options, env, machines).await?);
         let outside = Dependencies {
             provider,
-            pacer: Arc::new(Pacer::new(None)),
+            pacer: Arc::default(),
             keyring: Keyring::new(&SECRET, &config.tickets)?,
             index: idle.index.clone(),
             passwords: Arc::clone(&idle.passwords),
@@ -98,7 +97,7 @@ impl Node {
             archive_files,
             order_cache: OrderCache::new(&config.data_dir, 0),
         };
-        let (service, _) = assemble(config, &SECRET, outside, replicas, feed, &raft)?;
+        let service = assemble(config, &SECRET, outside, replicas, feed, &raft)?;
         let workers = workers::of_ledgers(&service);
         Ok(Self { service, raft, workers })
     }

@@ -1,10 +1,12 @@
 //! The part of a seating plan around a ticket's place: the nearest seats, scaled to a square.
 
-use boxoffice_ledger::model::plan::{Plan, Point, SeatIndex};
+use boxoffice_ledger::model::plan::{Plan, Point, Row};
 use boxoffice_ledger::model::tickets::TicketRecord;
 
 /// Maximum number of seats in the excerpt.
 const SEATS_MAX: usize = 220;
+/// They are taken from this many of the nearest rows.
+const ROWS_MAX: usize = 40;
 
 /// An excerpt of the plan. Coordinates run from 0 to 1, rightwards and downwards.
 pub struct Excerpt {
@@ -19,34 +21,45 @@ pub struct Excerpt {
 
 /// The excerpt around a ticket's place; `None` if the plan does not have the place.
 pub fn around(plan: &Plan, ticket: &TicketRecord) -> Option<Excerpt> {
-    let seats = plan.sections.iter().flat_map(|section| &section.rows).flat_map(|row| &row.seats);
-    let mut seats: Vec<(SeatIndex, Point)> = (0..).map(SeatIndex).zip(seats.map(|seat| seat.at)).collect();
+    let mut rows: Vec<&Row> = plan.sections.iter().flat_map(|section| &section.rows).collect();
     let at = match (ticket.seat, ticket.area) {
-        (Some(seat), _) => seats.get(seat.0 as usize)?.1,
+        (Some(seat), _) => rows.iter().flat_map(|row| &row.seats).nth(seat.0 as usize)?.at,
         (None, Some(area)) => plan.areas.get(usize::from(area.0))?.at,
         (None, None) => return None,
     };
-    seats.retain(|(seat, _)| Some(*seat) != ticket.seat);
     let far = |point: Point| offset(point, at).map(i64::abs).into_iter().max().unwrap_or(0);
-    if seats.len() > SEATS_MAX {
-        seats.select_nth_unstable_by_key(SEATS_MAX, |(_, point)| far(*point));
-        seats.truncate(SEATS_MAX);
-    }
-    let reach = seats.iter().map(|(_, point)| far(*point)).max().unwrap_or(0).max(1) as f32;
+    // Reading every seat of a stadium would take longer than all the rest of the page.
+    keep_least(&mut rows, ROWS_MAX, |row| nearest_point(row, at).map_or(i64::MAX, far));
+    let mut seats: Vec<Point> = rows.iter().flat_map(|row| &row.seats).map(|seat| seat.at).filter(|point| *point != at).collect();
+    keep_least(&mut seats, SEATS_MAX, |point| far(*point));
+    let reach = seats.iter().map(|point| far(*point)).max().unwrap_or(0).max(1) as f32;
     let scaled = |point: Point| {
         let [x, y] = offset(point, at).map(|distance| distance as f32 / reach * 0.46 + 0.5);
         (x, y)
     };
-    let nearest = seats.iter().map(|(_, point)| length(offset(*point, at))).filter(|far| *far > 0.0).fold(f32::INFINITY, f32::min);
+    let nearest = seats.iter().map(|point| length(offset(*point, at))).filter(|far| *far > 0.0).fold(f32::INFINITY, f32::min);
     let radius = (nearest / reach * 0.46 * 0.4).clamp(0.004, 0.02);
     let towards = offset(plan.focal, at);
     let length = length(towards);
     Some(Excerpt {
-        seats: seats.iter().map(|(_, point)| scaled(*point)).collect(),
+        seats: seats.iter().map(|point| scaled(*point)).collect(),
         place: (0.5, 0.5),
         radius,
         towards: (length > 0.0).then(|| (towards[0] as f32 / length, towards[1] as f32 / length)),
     })
+}
+
+/// The nearest point of the rectangle around the ends and the middle of a row.
+fn nearest_point(row: &Row, to: Point) -> Option<Point> {
+    let [a, b, c] = [row.seats.first()?, row.seats.get(row.seats.len() / 2)?, row.seats.last()?].map(|seat| seat.at);
+    Some(Point { x: to.x.clamp(a.x.min(b.x).min(c.x), a.x.max(b.x).max(c.x)), y: to.y.clamp(a.y.min(b.y).min(c.y), a.y.max(b.y).max(c.y)) })
+}
+
+fn keep_least<T>(items: &mut Vec<T>, count: usize, key: impl Fn(&T) -> i64) {
+    if items.len() > count {
+        items.select_nth_unstable_by_key(count, key);
+        items.truncate(count);
+    }
 }
 
 /// Vector from `origin` to a point, in 64 bits so that it cannot overflow.

@@ -22,6 +22,8 @@ use boxoffice_ledger::model::plan::Plan;
 use boxoffice_ledger::model::tickets::TicketRecord;
 use boxoffice_ledger::money::Money;
 
+pub use qr::Symbol;
+
 /// What stands in for the start of an event that is postponed without a date.
 pub const NO_DATE: &str = "Postponed, new date to be announced";
 
@@ -32,7 +34,8 @@ pub struct Printed<'a> {
     pub venue: &'a Venue,
     /// The seating plan.
     pub plan: &'a Plan,
-    pub code: &'a str,
+    /// The QR symbol of its code.
+    pub symbol: &'a Symbol,
 }
 
 impl Printed<'_> {

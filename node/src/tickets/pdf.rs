@@ -31,12 +31,12 @@ pub fn can_print(ticket: &TicketRecord, event: &Event, venue: &Venue) -> bool {
     texts.into_iter().chain(type_name(ticket, event)).all(is_printable)
 }
 
-/// The PDF; `None` if the code is too long for a symbol, or [`can_print`] is false.
+/// The PDF; `None` if [`can_print`] is false.
 pub fn draw(printed: &Printed<'_>) -> Option<Vec<u8>> {
-    let symbol = Symbol::of(printed.code).filter(|_| can_print(printed.ticket, printed.event, printed.venue))?;
+    can_print(printed.ticket, printed.event, printed.venue).then_some(())?;
     let mut page = Page { content: Content::new(), exact: true };
     page.header(printed);
-    page.symbol(&symbol, LEFT, 350.0, 230.0);
+    page.symbol(printed.symbol, LEFT, 350.0, 230.0);
     if let Some(excerpt) = around(printed.plan, printed.ticket) {
         page.map(&excerpt, RIGHT - 210.0, 360.0, 210.0);
     }
@@ -93,12 +93,10 @@ impl Page {
     fn symbol(&mut self, symbol: &Symbol, x: f32, y: f32, side: f32) {
         // The quiet zone has two modules within the square. The rest is outside, where the page is empty.
         let unit = side / (symbol.width + 4) as f32;
-        self.content.set_fill_gray(0.0);
-        for (column, row, length) in symbol.runs() {
-            let (left, top) = (x + unit * (column + 2) as f32, y + side - unit * (row + 2) as f32);
-            self.content.rect(left, top - unit, unit * length as f32, unit);
-        }
-        self.content.fill_nonzero();
+        // Whole numbers are short, and quick to write.
+        self.content.save_state().set_fill_gray(0.0).transform([unit, 0.0, 0.0, -unit, x + 2.0 * unit, y + side - 2.0 * unit]);
+        symbol.runs().for_each(|(column, row, length)| _ = self.content.rect(column as f32, row as f32, length as f32, 1.0));
+        self.content.fill_nonzero().restore_state();
     }
 
     /// The surrounding seats, the ticket's own place, and the direction of the stage. The page has the same orientation as the plan.
@@ -107,11 +105,11 @@ impl Page {
         let on_page = |(right, down): (f32, f32)| (x + right * side, y + (1.0 - down) * side);
         self.content.set_fill_gray(0.72);
         let radius = excerpt.radius * side;
-        for &seat in &excerpt.seats {
-            let (cx, cy) = on_page(seat);
-            self.content.rect(cx - radius, cy - radius, 2.0 * radius, 2.0 * radius);
-        }
-        self.content.fill_nonzero();
+        let whole = |share: f32| (share * 1000.0).round();
+        self.content.save_state().transform([side / 1000.0, 0.0, 0.0, -side / 1000.0, x - radius, y + side + radius]);
+        let size = whole(2.0 * excerpt.radius);
+        excerpt.seats.iter().for_each(|&(right, down)| _ = self.content.rect(whole(right), whole(down), size, size));
+        self.content.fill_nonzero().restore_state();
         let (cx, cy) = on_page(excerpt.place);
         self.content.set_fill_rgb(0.8, 0.05, 0.15);
         circle(&mut self.content, cx, cy, (radius * 1.9).max(3.5));

@@ -1,25 +1,24 @@
 //! A ticket's code as a PNG, for e-mails: mail programs do not show SVG.
 
-use image::codecs::png::PngEncoder;
-use image::{ExtendedColorType, ImageEncoder};
+use png::{BitDepth, Compression, Encoder, Filter};
 
 use super::qr::Symbol;
 use super::svg::QUIET;
 
-/// Width and height of a module, in pixels.
+/// Width and height of a module, in pixels. A pixel is a bit, so each row of a module is a byte.
 const MODULE: usize = 8;
 
-/// The PNG; `None` if the code is too long for a symbol.
-pub fn draw(code: &str) -> Option<Vec<u8>> {
-    let symbol = Symbol::of(code)?;
-    let side = (symbol.width + 2 * QUIET) * MODULE;
-    let mut pixels = vec![u8::MAX; side * side];
-    for (x, y, length) in symbol.runs() {
-        for row in pixels.chunks_mut(side).skip((y + QUIET) * MODULE).take(MODULE) {
-            row[(x + QUIET) * MODULE..][..length * MODULE].fill(0);
-        }
-    }
-    let (mut png, side) = (Vec::new(), u32::try_from(side).ok()?);
-    PngEncoder::new(&mut png).write_image(&pixels, side, side, ExtendedColorType::L8).ok()?;
+/// The PNG; `None` if the encoder fails.
+pub fn draw(symbol: &Symbol) -> Option<Vec<u8>> {
+    let modules = symbol.width + 2 * QUIET;
+    let mut rows = vec![vec![u8::MAX; modules]; modules];
+    symbol.runs().for_each(|(x, y, length)| rows[y + QUIET][x + QUIET..][..length].fill(0));
+    let pixels = rows.iter().flat_map(|row| [row.as_slice(); MODULE]).collect::<Vec<_>>().concat();
+    let (mut png, side) = (Vec::new(), u32::try_from(modules * MODULE).ok()?);
+    let mut encoder = Encoder::new(&mut png, side, side);
+    encoder.set_depth(BitDepth::One);
+    encoder.set_compression(Compression::Fast);
+    encoder.set_filter(Filter::Up);
+    encoder.write_header().ok()?.write_image_data(&pixels).ok()?;
     Some(png)
 }

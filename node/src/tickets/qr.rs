@@ -1,6 +1,6 @@
 //! The QR symbol of a code.
 
-use qrcode::{Color, EcLevel, QrCode};
+use fast_qr::{ECL, QRBuilder};
 
 /// A square of dark and light modules, without the quiet zone around it.
 pub struct Symbol {
@@ -12,8 +12,8 @@ pub struct Symbol {
 impl Symbol {
     /// The symbol of a text, which stays readable when about 15 % of its area is damaged. `None` when the text is too long.
     pub fn of(text: &str) -> Option<Self> {
-        let code = QrCode::with_error_correction_level(text, EcLevel::M).ok()?;
-        Some(Self { width: code.width(), dark: code.into_colors().into_iter().map(|color| color == Color::Dark).collect() })
+        let code = QRBuilder::new(text).ecl(ECL::M).build().ok()?;
+        Some(Self { width: code.size, dark: code.data[..code.size * code.size].iter().map(|module| module.value()).collect() })
     }
 
     /// Runs of dark modules as (column, row, length). These are fewer shapes than single modules, and leave no thin lines between them.

@@ -5,14 +5,13 @@ use std::fmt::Write as _;
 use askama::filters::{Html, escape};
 
 use super::Printed;
-use super::qr::Symbol;
 
 /// Width of the quiet zone in modules, as the standard requires.
 pub const QUIET: usize = 4;
 
-/// The SVG; `None` if the code is too long for a symbol.
+/// The SVG; `None` if it cannot be formatted.
 pub fn draw(printed: &Printed<'_>) -> Option<String> {
-    let symbol = Symbol::of(printed.code)?;
+    let symbol = printed.symbol;
     let side = symbol.width + 2 * QUIET;
     let title = format!("Ticket code: {}, {}, {}", printed.event.name, printed.starts(), printed.place());
     // XML does not allow control characters, even if they are escaped.

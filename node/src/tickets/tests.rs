@@ -198,7 +198,7 @@ fn squares(svg: &str) -> (usize, BTreeSet<(usize, usize)>) {
 fn an_independent_reader_reads_the_drawing() {
     let (ticket, event, venue, plan) = (ticket(), event(), venue(), plan());
     let code = keyring(1, 1).sign(&pass());
-    let printed = Printed { ticket: &ticket, event: &event, venue: &venue, plan: &plan, code: &code };
+    let printed = Printed { ticket: &ticket, event: &event, venue: &venue, plan: &plan, symbol: &Symbol::of(&code).unwrap() };
     let svg = svg::draw(&printed).unwrap();
     assert!(svg.contains("Parkett \u{201e}links\u{201c} &#38; &#60;Mitte&#62;, row 12, seat 7") && !svg.contains("<Mitte>"), "{svg}");
     assert!(svg.contains("role=\"img\" aria-labelledby=\"t\"") && svg.contains("1 July 2027, 21:30 CEST"), "{svg}");
@@ -216,7 +216,7 @@ fn a_page_is_drawn_only_if_no_letter_is_lost() {
     let (mut ticket, event, venue, plan) = (ticket(), event(), venue(), plan());
     let code = keyring(1, 1).sign(&pass());
     let page = |ticket: &TicketRecord, event: &Event| {
-        let page = pdf::draw(&Printed { ticket, event, venue: &venue, plan: &plan, code: &code }).unwrap();
+        let page = pdf::draw(&Printed { ticket, event, venue: &venue, plan: &plan, symbol: &Symbol::of(&code).unwrap() }).unwrap();
         assert!(page.starts_with(b"%PDF-1.7") && page.ends_with(b"%%EOF"));
         if let Some(folder) = std::env::var_os("BOXOFFICE_DRAWINGS") {
             std::fs::write(std::path::Path::new(&folder).join(format!("ticket-{}.pdf", ticket.epoch)), &page).unwrap();
@@ -227,7 +227,7 @@ fn a_page_is_drawn_only_if_no_letter_is_lost() {
     let czech = Event { name: "Dvo\u{159}\u{e1}k".into(), ..event.clone() };
     for (ticket, event) in [(&ticket, &event), (&greek_row, &czech)] {
         assert!(!pdf::can_print(ticket, event, &venue));
-        assert_eq!(pdf::draw(&Printed { ticket, event, venue: &venue, plan: &plan, code: &code }), None);
+        assert_eq!(pdf::draw(&Printed { ticket, event, venue: &venue, plan: &plan, symbol: &Symbol::of(&code).unwrap() }), None);
     }
     let foreign = page(&ticket, &czech);
     assert!(foreign.contains("Some characters are not available"), "{foreign}");
@@ -245,7 +245,7 @@ fn a_page_has_the_type_and_the_tax_and_no_date_that_is_unknown() {
     let ((ticket, event), venue, plan) = (child_ticket(), venue(), plan());
     let code = keyring(1, 1).sign(&pass());
     let page = |event: &Event| {
-        let page = pdf::draw(&Printed { ticket: &ticket, event, venue: &venue, plan: &plan, code: &code }).unwrap();
+        let page = pdf::draw(&Printed { ticket: &ticket, event, venue: &venue, plan: &plan, symbol: &Symbol::of(&code).unwrap() }).unwrap();
         String::from_utf8_lossy(&page).into_owned()
     };
     let dated = page(&event);
@@ -280,7 +280,7 @@ fn a_code_is_read_as_scanners_type_it() {
 #[test]
 fn the_picture_for_emails_can_be_scanned() {
     let code = keyring(1, 1).sign(&pass());
-    let picture = image::load_from_memory(&super::png::draw(&code).unwrap()).unwrap().into_luma8();
+    let picture = image::load_from_memory(&super::png::draw(&Symbol::of(&code).unwrap()).unwrap()).unwrap().into_luma8();
     let side = picture.width() as usize;
     let mut scanned = rqrr::PreparedImage::prepare_from_greyscale(side, side, |x, y| picture.get_pixel(x as u32, y as u32).0[0]);
     assert_eq!(scanned.detect_grids()[0].decode().unwrap().1, code);

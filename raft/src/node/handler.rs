@@ -73,7 +73,6 @@ impl Handler {
                 wall_us: self.time.wall_us(),
                 cluster_us: self.time.agreed_us(),
                 writable: self.log.writable(),
-                is_busy: self.peers.is_busy(),
                 has_slow_disk: self.peers.has_slow_disk.load(Relaxed),
                 book,
                 introduction: Some(self.peers.introduction()),

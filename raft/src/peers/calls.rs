@@ -88,12 +88,6 @@ impl Calls {
         self.sent.load(Relaxed)
     }
 
-    /// Tells the other nodes whether this one uses something whose rate they share. Returns those that say so of themselves.
-    pub fn exchange_busy(&self, is_busy: bool) -> Vec<NodeId> {
-        self.peers.set_busy(is_busy);
-        self.peers.others().filter(|peer| self.peers.health(*peer, ALIVE).is_some_and(|health| health.is_busy)).map(NodeId).collect()
-    }
-
     /// Sends a request to another holder of a group, and to the next one if it is refused. If it is lost, that is only done if it
     /// `can_repeat`. A node keeps to one holder as long as that responds quickly, and nodes spread over the holders. With `only`, no
     /// other holder is tried.

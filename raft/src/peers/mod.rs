@@ -12,7 +12,7 @@ pub mod settings;
 pub(crate) mod synced;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
@@ -57,8 +57,6 @@ pub(crate) struct Health {
     pub heard: Instant,
     /// Whether its disk has room.
     pub writable: bool,
-    /// See [`PeerClient::set_busy`].
-    pub is_busy: bool,
 }
 
 /// Calls the peers of this node, and admits their calls.
@@ -76,7 +74,6 @@ pub(crate) struct PeerClient {
     refusals: Arc<Refusals>,
     settings: Settings,
     builds: Builds,
-    is_busy: AtomicBool,
     /// What pongs say about this node.
     pub has_slow_disk: AtomicBool,
     /// When each peer was last slow.
@@ -95,7 +92,7 @@ impl PeerClient {
         let (cluster, node) = (Bytes::copy_from_slice(identity.cluster.0.as_bytes()), identity.node.0);
         let (health, expelled) = (Mutex::new(BTreeMap::new()), OnceLock::new());
         let (incarnation, settings) = (Arc::default(), Settings::default());
-        let (builds, is_busy) = (Builds::default(), AtomicBool::new(false));
+        let builds = Builds::default();
         let peers = Self {
             transport,
             cluster,
@@ -110,7 +107,6 @@ impl PeerClient {
             refusals,
             settings,
             builds,
-            is_busy,
             has_slow_disk: AtomicBool::new(false),
             slow_at: Mutex::default(),
         };
@@ -388,22 +384,12 @@ impl PeerClient {
 
     /// Records that a peer responded to a ping.
     pub fn record_pong(&self, node: u64, pong: &proto::Pong) {
-        self.health.lock().insert(node, Health { heard: Instant::now(), writable: pong.writable, is_busy: pong.is_busy });
+        self.health.lock().insert(node, Health { heard: Instant::now(), writable: pong.writable });
     }
 
     /// The health of a peer, if it responded within `age_max`.
     pub fn health(&self, node: u64, age_max: Duration) -> Option<Health> {
         self.health.lock().get(&node).copied().filter(|health| health.heard.elapsed() <= age_max)
-    }
-
-    /// Sets what pongs say about this node: whether it uses something whose rate all nodes share.
-    pub fn set_busy(&self, is_busy: bool) {
-        self.is_busy.store(is_busy, Relaxed);
-    }
-
-    /// See [`Self::set_busy`].
-    pub fn is_busy(&self) -> bool {
-        self.is_busy.load(Relaxed)
     }
 
     /// Records that a peer has responded late, or has reported a slow disk.

@@ -1,6 +1,6 @@
 //! A restore harms nobody: not as a drill beside the live cluster, not when it goes back too far, and not when it is repeated.
 
-use boxoffice_tests::mail_server::MailServer;
+use boxoffice_bench::mail_server::MailServer;
 use boxoffice_tests::people;
 use boxoffice_tests::receiver::Receiver;
 
@@ -26,8 +26,7 @@ impl House {
     async fn open() -> Self {
         let (backups, mail) = (tempfile::tempdir().expect("a folder"), MailServer::start(0).await.expect("a mail server"));
         let backup = Backup { dir: Some(backups.path().to_owned()), ship_interval_s: 1, ..Backup::default() };
-        let live =
-            Cluster::start(Options { nodes: 1, backup, smtp: Some(mail.url().to_owned()), ..Options::default() }).expect("it starts");
+        let live = Cluster::start(Options { nodes: 1, backup, smtp: Some(mail.url()), ..Options::default() }).expect("it starts");
         let (staff, receiver) = (live.client(1, Role::Coordinator), Receiver::start(200).await.expect("a receiver"));
         let terms =
             Terms { more: json!({"starts_at": at_second(1800), "entry": {"doors_before_s": 3600}}), ..Terms::free(8).priced(2_500) };

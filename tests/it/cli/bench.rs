@@ -13,10 +13,10 @@ use crate::shared::cluster;
 fn all_seats_are_sold_and_checked() {
     let _permit = permit(Load::Heavy);
     let record = binary::scratch().join(format!("sale-{}.jsonl", std::process::id()));
-    for (mode, payment, pricing) in [("closed", "free", "fixed"), ("open", "test", "demand")] {
+    for (mode, pricing) in [("closed", "fixed"), ("open", "demand")] {
         let output = Command::new(binary::boxoffice())
             .args(["bench", "book", "--seats", "300", "--clients", "8", "--rate", "300", "--output", "json"])
-            .args(["--mode", mode, "--payment", payment, "--pricing", pricing, "--config"])
+            .args(["--mode", mode, "--pricing", pricing, "--config"])
             .arg(cluster().config(1))
             .arg("--record")
             .arg(&record)

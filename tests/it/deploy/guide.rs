@@ -4,9 +4,9 @@
 use std::fs;
 use std::process::Command;
 
+use boxoffice_bench::mail_server::MailServer;
 use boxoffice_tests::budget::{Load, permit};
 use boxoffice_tests::http::TIMEOUT;
-use boxoffice_tests::mail_server::MailServer;
 use boxoffice_tests::moto::Moto;
 use boxoffice_tests::ports::free_ports;
 use boxoffice_tests::provider::Provider;
@@ -60,7 +60,7 @@ async fn the_production_guide_leads_to_a_sold_ticket() {
     let balancer = Balancer::start("haproxy", &nodes);
     let [init, bootstrap, admin_link, doctor] = commands().try_into().expect("the guide has these commands");
 
-    output(&mut shell(folder, &local_init(&init, &nodes, [&balancer.url(), mail.url(), &provider.url(), &s3])));
+    output(&mut shell(folder, &local_init(&init, &nodes, [&balancer.url(), &mail.url(), &provider.url(), &s3])));
     let daemons = [1, 2, 3].map(|node| {
         let mut serve = Command::new(binary::boxoffice());
         serve.arg("serve").env("BOXOFFICE_CONFIG", folder.join(format!("arena/n{node}/node.toml")));

@@ -1,4 +1,5 @@
 //! Payments and refunds, with the sandbox provider.
 
+mod costs;
 mod provider;
 mod reconcile;

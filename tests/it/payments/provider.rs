@@ -35,7 +35,7 @@ fn bench(webhooks: Vec<String>) -> Bench {
     let since = Instant::now();
     let provider = Provider::start(folder.path(), webhooks).expect("the provider starts");
     println!("the provider started in {:?}", since.elapsed());
-    let pacer = Arc::new(Pacer::new(None));
+    let pacer = Arc::default();
     let stripe = adapter(&provider, provider.key(), &pacer);
     Bench { _folder: folder, provider, pacer, stripe }
 }
@@ -65,7 +65,7 @@ fn declined(code: &str) -> ProviderStatus {
     ProviderStatus::Declined { code: code.into() }
 }
 
-const AUTHORIZED: ProviderStatus = ProviderStatus::Authorized { amount: TOTAL };
+const AUTHORIZED: ProviderStatus = ProviderStatus::Authorized { amount: TOTAL, card: None };
 const CAPTURED: ProviderStatus = ProviderStatus::Captured { amount: TOTAL, refunded: 0 };
 
 impl Bench {
@@ -295,7 +295,7 @@ async fn a_payment_that_is_refused_for_the_rate_succeeds_later() {
     let bench = bench(Vec::new());
     let paid = charge(1, "pm_test_ok");
     bench.provider.set_faults(&json!({"too_many": 1.0})).await;
-    assert_eq!(bench.stripe.authorize(&paid).await, Err(NoResponse));
+    assert_eq!(bench.stripe.authorize(&paid).await, Ok((ProviderStatus::RateLimited, String::new())));
     assert_eq!(bench.pacer.limited(), (1, 0), "fewer people are let in from queues");
     bench.provider.set_faults(&json!({})).await;
     assert_eq!(bench.captured(&paid).await.0, CAPTURED);
@@ -422,11 +422,11 @@ async fn a_confirmation_token_names_its_card_pays_once_and_leads_to_the_bank() {
         created["id"].as_str().expect("a token").to_owned()
     };
     let (first, again, other) = (token("4242424242424242").await, token("4242424242424242").await, token("4000002760003184").await);
-    let card = async |token: &str| bench.stripe.card(token).await.expect("a response").expect("a fingerprint");
-    assert!(card(&first).await == card(&again).await && card(&first).await != card(&other).await);
-
     let paid = bench.decided(&charge(1, &first)).await;
-    assert_eq!((&paid.0, &bench.decided(&charge(1, &first)).await), (&AUTHORIZED, &paid), "a retry finds the same payment");
+    assert_eq!(bench.decided(&charge(1, &first)).await, paid, "a retry finds the same payment");
+    assert_eq!(bench.stripe.find(&charge(1, &first)).await, Ok(Some(paid.clone())), "and so does a search");
+    assert_eq!(bench.decided(&charge(4, &again)).await.0, paid.0, "the same card");
+    assert_ne!(bench.decided(&charge(5, &token("5555555555554444").await)).await.0, paid.0);
     assert_eq!(bench.decided(&charge(2, &first)).await.0, declined(failure::UNKNOWN_METHOD));
 
     let at_the_bank = charge(3, &other);

@@ -1,6 +1,6 @@
 //! The simulated payment provider: one for all nodes, never down, with its own ledger and list of events. A call may get no response, with
-//! or without taking effect, and some payments are declined. It sends no webhooks, and it often forgets the idempotency key of a payment
-//! at once. Refunds succeed immediately.
+//! or without taking effect, and some payments are declined or get a 429. It sends no webhooks, and it often forgets the idempotency key
+//! of a payment at once. Refunds succeed immediately.
 
 use std::time::Duration;
 
@@ -49,7 +49,7 @@ impl Payment {
 
     fn status(&self) -> ProviderStatus {
         match self.state {
-            State::Authorized => ProviderStatus::Authorized { amount: self.charge.total.amount },
+            State::Authorized => ProviderStatus::Authorized { amount: self.charge.total.amount, card: None },
             State::Captured => ProviderStatus::Captured { amount: self.charge.total.amount, refunded: self.refunded() },
             State::Declined => ProviderStatus::Declined { code: "card_declined".to_owned() },
             State::Cancelled => ProviderStatus::Cancelled,
@@ -130,6 +130,9 @@ impl Provider {
 impl PaymentProvider for Provider {
     async fn authorize(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse> {
         self.call(|books| {
+            if self.rng.per_mille(*self.no_response.lock()) {
+                return Some((ProviderStatus::RateLimited, String::new()));
+            }
             self.remembered(books, charge).or_else(|| {
                 let state = if self.rng.per_mille(*self.declined.lock()) { State::Declined } else { State::Authorized };
                 books.push(Payment { charge: charge.clone(), state, refunds: Vec::new() });

@@ -163,7 +163,8 @@ function Payment({ event, hold, checkout, provider }) {
   };
   const { name, publishable_key: key } = provider.data ?? {};
   const offer = isFree ? t("pay-free") : t(bank.link ? "pay-instead" : "pay-total", { total: money(hold.total, { exact: true }) });
-  const waiting = { paying: "paying", done: "paying", pending: bank.link ? "" : "pay-waiting" }[String(checkout.phase)];
+  const pending = checkout.isQueued() ? "pay-queued" : "pay-waiting";
+  const waiting = { paying: "paying", done: "paying", pending: bank.link ? "" : pending }[String(checkout.phase)];
   return html`<form class="payment" onSubmit=${onSubmit}>
     <p class="mail-to">
       <span class="soft">${t("pay-mail")}</span> <b>${user?.email}</b>${" "}
@@ -182,13 +183,14 @@ function Payment({ event, hold, checkout, provider }) {
       ${checkout.ended
         ? html`<${Ended} event=${event} checkout=${checkout} hold=${checkout.ended} />`
         : html`${error ? html`<${Failure} error=${error} />` : html`<${Message} notice=${checkout.notice} />`}
+            ${checkout.isQueued() && html`<p class="notice" role="status">${t("pay-queued-text")}</p>`}
             ${bank.link && html`<p role="alert">${t("bank-asks")}</p><a class="button wide" href=${bank.link}>${t("bank-open")}</a>`}
             <button class=${bank.link ? "button outline wide" : "button wide"} aria-disabled=${isOff} aria-live="polite">
               ${waiting ? t(waiting) : offer}
             </button>`}
     </div>
     <${Terms} event=${event} isFree=${isFree} />
-    ${checkout.mayAct() &&
+    ${(checkout.mayAct() || checkout.isQueued()) &&
     html`<button type="button" class="link release" onClick=${() => run(release)}>
       ${t(hold.seats.length > 0 ? "release" : "release-tickets")}
     </button>`}

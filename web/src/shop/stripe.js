@@ -98,13 +98,15 @@ export class CardForm {
   /**
    * Validates the form and returns a token. Call it directly from the click, or browsers do not open a wallet.
    * @param {boolean} isRetry whether the outcome of the last payment is unknown; it is then repeated with the same token
+   * @param {string} [email] the buyer's address, for Stripe's fraud checks
    * @returns {Promise<Result>}
    */
-  async token(isRetry) {
+  async token(isRetry, email) {
     if (isRetry && this.last) return { token: this.last };
     const { error: invalid } = await this.elements.submit();
     if (invalid) return { error: invalid };
-    const { error, confirmationToken } = await this.stripe.createConfirmationToken({ elements: this.elements });
+    const params = { payment_method_data: { billing_details: { email } } };
+    const { error, confirmationToken } = await this.stripe.createConfirmationToken({ elements: this.elements, params });
     if (error) return { error };
     this.last = confirmationToken.id;
     return { token: this.last };

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use axum::extract::State;
+use axum::extract::{Request, State};
 use axum::http::{HeaderMap, header};
 use axum::response::{IntoResponse, Redirect};
 use boxoffice_ledger::command::{Event, EventStatus, Palette};
@@ -82,9 +82,10 @@ async fn show(
     caller: Option<Caller>,
     Path(EventFile(event, kind)): Path<EventFile>,
     expand: Expand,
-    headers: HeaderMap,
+    coding: Coding,
+    request: Request,
 ) -> HttpResult {
-    let kind = match (kind, preferred_type(&headers)) {
+    let kind = match (kind, preferred_type(request.headers())) {
         (Some(kind), _) => kind,
         (None, Some("text/html")) => return Ok(Redirect::to(&format!("/e/{event}")).into_response()),
         (None, Some("application/ld+json")) => PageKind::LinkedData,
@@ -101,7 +102,7 @@ async fn show(
         };
         Ok(rendered(&found, body))
     };
-    page_response::cached(&app, cx, Coding::accepted(&headers), event, kind, render).await
+    page_response::cached(&app, cx, coding, event, kind, render).await
 }
 
 /// A representation of this event, for the page cache.

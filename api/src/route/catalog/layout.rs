@@ -68,7 +68,8 @@ impl PathParam for PlanHash {
 
 async fn show(State(app): State<App>, cx: Context, Path(hash): Path<PlanHash>, form: Form) -> HttpResult {
     let layout = app.price_lists.layout(&*app.backend, cx, hash).await?;
-    let mut response = with_media_type("application/json", layout_bytes(hash, layout.plan(), form));
+    let json = layout.json[form as usize].get_or_init(|| layout_bytes(hash, layout.plan(), form).into());
+    let mut response = with_media_type("application/json", json.clone());
     response.headers_mut().insert(header::CACHE_CONTROL, headers::CACHE_FOREVER);
     headers::set_etag(response.headers_mut(), hash);
     Ok(response)

@@ -20,7 +20,10 @@ pub fn routes(routes: &mut Routes) {
     routes
         .get("/order/{id}", GUEST, TICKETS, show)
         .summary("getOrder", "Retrieve an order")
-        .description("Available to its buyer and to the staff of its event.")
+        .description(
+            "Available to its buyer and to the staff of its event. Read it when the buyer returns from their bank: that asks \
+             the payment provider for the result.",
+        )
         .response(200, "The order.")
         .read();
     routes

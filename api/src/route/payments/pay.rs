@@ -8,6 +8,7 @@ use boxoffice_cluster_config::payment::ProviderKind;
 use boxoffice_ledger::ids::{EventId, HoldId};
 use boxoffice_ledger::limits::{PAYMENT_METHOD_BYTES_MAX, PERSON_NAME_CHARS_MAX};
 use boxoffice_ledger::model::orders::Tender;
+use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::states::HoldState;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -45,7 +46,8 @@ pub fn routes(routes: &mut Routes) {
         .summary("payHold", "Pay a hold")
         .description(
             "If the total is zero, no payment method is needed. If the buyer must confirm the payment, `next_action.url` is the page for \
-             that. Until then, another payment replaces it.",
+             that. Until then, another payment replaces it. If more people pay than the provider accepts, `payment` is `queued`: the \
+             seats stay held, and the payment is sent in its turn.",
         )
         .request(json!({"payment_method": "pm_test_ok"}))
         .response(200, "The order, with its tickets.")
@@ -127,7 +129,7 @@ async fn pay_online(
         app.limits.declines.settle(hold, PaymentResult::Declined);
     }
     attempt.result = match &paid {
-        Err(Failure::Declined { .. }) => PaymentResult::Declined,
+        Err(Failure::Declined { .. } | Failure::Rejected(Rejection::CardLimit { .. }, _)) => PaymentResult::Declined,
         Ok(Written { value: Payment::Confirmed(order), replayed: false, .. }) if order.total > 0 => PaymentResult::Paid,
         Ok(Written { value: Payment::Pending(_), replayed: false, .. }) => {
             app.limits.declines.add_pending(hold, from);

@@ -16,9 +16,13 @@ pub fn parse(line: &Line<'_>, step: u64) -> Option<AccountCommand> {
     let user = UserId(line.number("user", 0).into());
     let token = hash(line.text("token").unwrap_or("t"));
     let command = match line.verb {
-        "guest" => GuestCommand::Open { email: line.repeated("email", "g@b"), name: line.repeated("name", "Gus") },
+        "guest" => GuestCommand::Open {
+            email: line.repeated("email", "g@b"),
+            name: line.repeated("name", "Gus"),
+            link: hash("first"),
+            session: None,
+        },
         "guest-ask" => GuestCommand::Ask { token },
-        "invited" => GuestCommand::Invited { orders: line.number("orders", 0) as u32 },
         "guest-claim" => GuestCommand::Claim { request, token, hash: line.repeated("hash", "$new") },
         "hand-over" => GuestCommand::HandOver { token, heir: UserId(line.number("heir", 0).into()) },
         _ => return None,
@@ -38,7 +42,8 @@ fn too_many_idle_guests_are_deleted_after_a_day() {
     let left = |count: usize| {
         let mut ledger = AccountLedger::default();
         let mut open = |number: usize, at: u64| {
-            let command = GuestCommand::Open { email: alloc::format!("g{number}@b"), name: "Gus".into() };
+            let command =
+                GuestCommand::Open { email: alloc::format!("g{number}@b"), name: "Gus".into(), link: hash("first"), session: None };
             let command = AccountCommand::Guest { user: UserId(number as u128), command };
             ledger.apply(Timestamp(at), &command, &mut vec![]);
         };
@@ -52,7 +57,7 @@ fn too_many_idle_guests_are_deleted_after_a_day() {
 }
 
 /// These lines cover all commands.
-const GUESTS: [&str; 18] = [
+const GUESTS: [&str; 17] = [
     "guest user=1 email=g@b",
     "guest user=2 email=g@b name=Other",
     "guest user=3 email=h@b",
@@ -64,7 +69,6 @@ const GUESTS: [&str; 18] = [
     "order user=3 id=6",
     "guest-ask user=1 token=x",
     "guest-ask user=3 token=y",
-    "invited user=1 orders=1",
     "guest-claim user=1 token=x",
     "guest-claim user=3 token=y",
     "hand-over user=3 token=y heir=4",
@@ -82,7 +86,7 @@ proptest! {
 
     #[test]
     fn random_guests_keep_the_invariants_and_replay_to_the_same_digest(
-        steps in proptest::collection::vec((0_usize..18, 0_u64..60, 0_u64..600_000_000_000), 1..120), cut in 0_usize..120
+        steps in proptest::collection::vec((0_usize..17, 0_u64..60, 0_u64..600_000_000_000), 1..120), cut in 0_usize..120
     ) {
         check_random(&commands_of_guests(), steps, cut, |command, _| command);
     }

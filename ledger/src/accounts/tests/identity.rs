@@ -101,7 +101,6 @@ fn show(ledger: &AccountLedger, line: &Line<'_>, at: Timestamp) -> Option<String
         "moving" => ledger.pending_email_changes().map(|user| user.0.to_string()).collect::<Vec<_>>().join(" "),
         "has-key" => ledger.user(user)?.key(hash(line.text("token")?), at).map_or("none".into(), |key| format!("{:?}", key.scopes)),
         "audit" => ledger.audit().entries().iter().map(|entry| format!("{:?}", entry.action)).collect::<Vec<_>>().join(" "),
-        "uninvited" => ledger.unmailed_guests().map(|(user, orders)| format!("{}:{orders}", user.0)).collect::<Vec<_>>().join(" "),
         "heir" => ledger.user(user)?.heir.map_or("none".into(), |heir| heir.0.to_string()),
         "known" => {
             if ledger.user(user).is_some() {

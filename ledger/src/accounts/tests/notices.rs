@@ -1,7 +1,8 @@
 //! Tests of notices.
 
 use super::*;
-use crate::command::{EmailCommand, KeyCommand, Mail, PasswordCommand, Scope, Scopes, SessionCommand};
+use crate::accounts::Mail;
+use crate::command::{EmailCommand, KeyCommand, PasswordCommand, Scope, Scopes, SessionCommand};
 use crate::ids::{HoldId, KeyId, SessionId, WebhookId};
 use crate::model::tickets::TicketOffer;
 
@@ -24,7 +25,7 @@ fn waiting(ledger: &AccountLedger, mail: Mail) -> Vec<Notice> {
 }
 
 fn deliver(ledger: &mut AccountLedger, records: Vec<Delivery>) -> Vec<(u64, NoticeKind)> {
-    let waiting = |ledger: &AccountLedger| [Mail::Transactional, Mail::Bulk].map(|mail| waiting(ledger, mail));
+    let waiting = |ledger: &AccountLedger| [Mail::Transactional, Mail::Urgent, Mail::Bulk].map(|mail| waiting(ledger, mail));
     let before = waiting(ledger).map(|queue| queue.len());
     ledger.apply(Timestamp(9), &AccountCommand::Deliver { records }, &mut vec![]);
     let new = waiting(ledger).into_iter().zip(before).flat_map(|(queue, before)| queue.into_iter().skip(before));
@@ -92,7 +93,7 @@ fn ticket_holders_are_notified_of_a_new_start_once_and_sent_notices_are_removed(
     assert!(restore(&ledger).notices().all().eq(ledger.notices().all()));
     let (received, bulk) = (waiting(&ledger, Mail::Transactional), ledger.notices().waiting(Mail::Bulk).next().unwrap().clone());
     assert_eq!(bulk.queued_at, Steady(10));
-    ledger.apply(Timestamp(11), &AccountCommand::Mailed { mail: Mail::Bulk, numbers: vec![bulk.number] }, &mut vec![]);
+    ledger.apply(Timestamp(11), &AccountCommand::Mailed { numbers: vec![bulk.number] }, &mut vec![]);
     assert_eq!((waiting(&ledger, Mail::Bulk), waiting(&ledger, Mail::Transactional)), (vec![], received));
     restore(&ledger);
     ledger.check_invariants().unwrap();
@@ -103,7 +104,7 @@ fn notices_are_removed_while_an_older_one_waits() {
     let mut ledger = AccountLedger::default();
     deliver(&mut ledger, (0..4).map(|id| ticket(ADA, id, 1, false)).collect());
     for _ in 0..2 {
-        ledger.apply(Timestamp(11), &AccountCommand::Mailed { mail: Mail::Transactional, numbers: vec![1, 3, 99] }, &mut vec![]);
+        ledger.apply(Timestamp(11), &AccountCommand::Mailed { numbers: vec![1, 3, 99] }, &mut vec![]);
     }
     let mut ledger = restore(&ledger);
     deliver(&mut ledger, vec![ticket(ADA, 4, 1, false)]);
@@ -113,7 +114,9 @@ fn notices_are_removed_while_an_older_one_waits() {
 
 /// The recipient and the reason of each pending e-mail that is not bulk mail; without a recipient, it goes to the account's address.
 fn emails(ledger: &AccountLedger) -> Vec<(String, NoticeKind)> {
-    waiting(ledger, Mail::Transactional).into_iter().map(|notice| (notice.to.unwrap_or_default(), notice.news)).collect()
+    let mut all: Vec<_> = ledger.notices().all().filter(|queued| queued.notice.news.mail() != Mail::Bulk).collect();
+    all.sort_by_key(|queued| queued.number);
+    all.into_iter().map(|queued| queued.notice.clone()).map(|notice| (notice.to.unwrap_or_default(), notice.news)).collect()
 }
 
 fn registered() -> AccountLedger {

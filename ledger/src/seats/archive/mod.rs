@@ -37,7 +37,7 @@ pub(super) fn event_to_recall(command: &SeatCommand) -> Option<EventId> {
         SeatCommand::Audited(audited) => return event_of(&audited.command),
         SeatCommand::Confirm { .. } | SeatCommand::SetTerms { .. } => true,
         SeatCommand::Payment(command) => match command {
-            PaymentCommand::Refund { .. } | PaymentCommand::RefundNext { .. } => false,
+            PaymentCommand::Refund { .. } | PaymentCommand::RefundNext { .. } | PaymentCommand::Queue { .. } => false,
             PaymentCommand::Note { .. }
             | PaymentCommand::Voided { .. }
             | PaymentCommand::CaptureFailed { .. }

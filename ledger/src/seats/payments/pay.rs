@@ -13,7 +13,7 @@ use crate::command::Delivery;
 use crate::ids::{AttemptId, HoldId, OrderId, UserId};
 use crate::model::orders::Actor;
 use crate::model::orders::{
-    Attempt, BANK_TIME_MIN, InPerson, Move, Order, RESPONSE_TIME, Tender, Ticket, TicketPlace, failure, push_exact,
+    Attempt, BANK_TIME_MIN, InPerson, Move, Order, QUEUE_TIME, RESPONSE_TIME, Tender, Ticket, TicketPlace, failure, push_exact,
 };
 use crate::model::promos::Shares;
 use crate::model::ticket_types::TicketQuote;
@@ -31,8 +31,9 @@ pub(crate) type Decision = Result<(SeatOutcome, bool), Rejection>;
 enum Payment<'a> {
     /// The total is zero.
     Free,
-    /// By this attempt, which is authorized under this reference at the provider. An empty reference keeps the known one.
-    Attempt(AttemptId, &'a str),
+    /// By this attempt, which is authorized under this reference at the provider, and with this card. An empty reference keeps the known
+    /// one.
+    Attempt(AttemptId, &'a str, Option<u64>),
     /// At the box office, by this buyer.
     InPerson(UserId, InPerson),
 }
@@ -46,7 +47,6 @@ impl Transaction<'_> {
         order: OrderId,
         attempt: AttemptId,
         method: &str,
-        card: Option<u64>,
     ) -> Result<SeatOutcome, Rejection> {
         let hold = self.active_hold(id, Actor::User(user))?.clone();
         if hold.is_in_person() {
@@ -60,7 +60,6 @@ impl Transaction<'_> {
         if hold.total() == 0 {
             return self.sell(&hold, order, Payment::Free);
         }
-        self.check_card_limit(card, hold.items.count())?;
         if hold.order.is_none() {
             self.add_order(new_order(&hold, order));
         }
@@ -71,10 +70,7 @@ impl Transaction<'_> {
         });
         let deadline = self.now.steady.plus(RESPONSE_TIME);
         let new = Attempt { method: method.into(), deadline, ..Attempt::new(attempt, AttemptState::Created, self.now) };
-        self.change_order(order, |order| {
-            push_exact(&mut order.attempts, new);
-            order.card = card.unwrap_or(0);
-        });
+        self.change_order(order, |order| push_exact(&mut order.attempts, new));
         self.change_attempt(order, attempt, |_| ());
         match self.sale.hold(id, self.now) {
             Some(info) => Ok(SeatOutcome::Paying(info)),
@@ -95,8 +91,8 @@ impl Transaction<'_> {
         self.sell(&hold, order, Payment::InPerson(buyer, sale))
     }
 
-    /// Sells what an authorized attempt pays for.
-    pub(crate) fn confirm(&mut self, order: OrderId, attempt: AttemptId, authorized: u64, reference: &str) -> Decision {
+    /// Sells what an authorized attempt pays for. Fails the attempt instead if its card is beyond its limit.
+    pub(crate) fn confirm(&mut self, order: OrderId, attempt: AttemptId, authorized: u64, reference: &str, card: Option<u64>) -> Decision {
         let (known, step) = self.attempt(order, attempt, AttemptState::Authorized)?;
         if authorized != known.total {
             return Err(Rejection::AmountMismatch { expected: known.total });
@@ -110,7 +106,11 @@ impl Transaction<'_> {
             Move::Moves => {
                 let hold = self.sale.hold_of(known).filter(|hold| hold.state == HoldState::Paying).cloned();
                 let hold = hold.ok_or_else(|| wrong("the order's hold is not being paid"))?;
-                self.sell(&hold, order, Payment::Attempt(attempt, reference)).map(|outcome| (outcome, false))
+                if card.is_some_and(|card| self.sale.exceeds_card_limit(card, hold.items.count())) {
+                    self.record_reference(order, attempt, reference, None)?;
+                    return self.pay_fail(order, attempt, failure::CARD_LIMIT);
+                }
+                self.sell(&hold, order, Payment::Attempt(attempt, reference, card)).map(|outcome| (outcome, false))
             }
         }
     }
@@ -175,9 +175,21 @@ impl Transaction<'_> {
     pub(crate) fn pay_unknown(&mut self, order: OrderId, attempt: AttemptId) -> Decision {
         let (_, step) = self.attempt(order, attempt, AttemptState::Unknown)?;
         if step == Move::Moves {
-            self.change_attempt(order, attempt, |attempt| attempt.state = AttemptState::Unknown);
+            let now = self.now.steady;
+            self.change_attempt(order, attempt, |attempt| attempt.enter(AttemptState::Unknown, now));
         }
         Ok((SeatOutcome::Done, step != Move::Moves))
+    }
+
+    /// Lets an attempt wait for the provider's rate limit. It has no effect once the provider is known to have the attempt.
+    pub(crate) fn queue_attempt(&mut self, order: OrderId, attempt: AttemptId) -> Decision {
+        let (known, step) = self.attempt(order, attempt, AttemptState::Queued)?;
+        let Some(hold) = self.sale.hold_of(known).filter(|_| step == Move::Moves) else { return Ok((SeatOutcome::Done, true)) };
+        let limit = hold.hard_limit(self.sale.terms.hold_ttl).plus(QUEUE_TIME);
+        self.change_attempt(order, attempt, |attempt| {
+            (attempt.state, attempt.deadline) = (AttemptState::Queued, limit.max(attempt.deadline))
+        });
+        Ok((SeatOutcome::Done, false))
     }
 
     /// Records the provider's reference of an attempt. `action` is the URL at which the buyer must act, and how long they may take from
@@ -192,7 +204,7 @@ impl Transaction<'_> {
             attempt.must_cancel = attempt.state == AttemptState::Failed;
         }
         if step == Move::Moves {
-            attempt.state = to;
+            attempt.enter(to, self.now.steady);
         }
         if let Some((url, time)) = action.filter(|_| attempt.state == AttemptState::RequiresAction) {
             let limit = self.sale.hold_of(known).map_or(attempt.begun, |hold| hold.hard_limit(self.sale.terms.hold_ttl));
@@ -277,8 +289,11 @@ impl Transaction<'_> {
                 order.card = origin;
                 confirm(order);
             }),
-            Payment::Attempt(attempt, reference) => {
-                self.change_order(id, confirm);
+            Payment::Attempt(attempt, reference, card) => {
+                self.change_order(id, |order| {
+                    order.card = card.unwrap_or(0);
+                    confirm(order);
+                });
                 self.change_attempt(id, attempt, |attempt| {
                     attempt.state = AttemptState::Authorized;
                     attempt.action = None;

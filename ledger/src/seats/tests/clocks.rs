@@ -83,8 +83,14 @@ fn a_sale_opens_by_the_clock_and_never_early() {
 #[test]
 fn doors_open_and_close_by_the_clock() {
     let mut ledger = opened(terms());
-    let confirm =
-        SeatCommand::Confirm { event: EVENT, order: order_id(1), attempt: attempt_id(1), authorized: 5000, reference: String::new() };
+    let confirm = SeatCommand::Confirm {
+        event: EVENT,
+        order: order_id(1),
+        attempt: attempt_id(1),
+        authorized: 5000,
+        reference: String::new(),
+        card: None,
+    };
     for command in [hold(1, &[0, 1], &[(0, 2)]), pay(1), confirm] {
         apply(&mut ledger, NINE, &command);
     }

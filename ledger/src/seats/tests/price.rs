@@ -41,7 +41,7 @@ fn price_scenario() -> Vec<SeatCommand> {
     vec![
         hold(1, &[0, 1], &[(0, 1)]),
         pay(1),
-        SeatCommand::Confirm { event, order, attempt: attempt_id(1), authorized: 5000, reference: String::new() },
+        SeatCommand::Confirm { event, order, attempt: attempt_id(1), authorized: 5000, reference: String::new(), card: None },
         reprice(0, 0, 2500),
         hold(2, &[2], &[]),
         set(301, 0, Policy::Demand(Demand { floor: 2100, ..demand() })),

@@ -53,7 +53,7 @@ fn promo_scenario() -> Vec<SeatCommand> {
         promo(306, PromoAction::Change { code: "KEY".to_string(), active: Some(false), terms: None }),
         with(hold(1, &[0, 1], &[(0, 1)]), "FANS-10"),
         pay(1),
-        SeatCommand::Confirm { event, order, attempt: attempt_id(1), authorized: 4500, reference: String::new() },
+        SeatCommand::Confirm { event, order, attempt: attempt_id(1), authorized: 4500, reference: String::new(), card: None },
         with(hold(2, &[2], &[]), "FIVE"),
     ]
 }

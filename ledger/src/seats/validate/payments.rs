@@ -20,7 +20,7 @@ pub(super) fn check(command: &PaymentCommand) -> Result<(), Rejection> {
             at_most("/reference", reference, PAYMENT_METHOD_BYTES_MAX)?;
             action.as_deref().map_or(Ok(()), |url| at_most("/action", url, PAYMENT_URL_BYTES_MAX))
         }
-        PaymentCommand::Voided { event, order, .. } => check_order_slot(*event, *order),
+        PaymentCommand::Queue { event, order, .. } | PaymentCommand::Voided { event, order, .. } => check_order_slot(*event, *order),
         PaymentCommand::RefundsReported { event, order, refunds, .. } => {
             check_order_slot(*event, *order)?;
             check_reports(refunds)

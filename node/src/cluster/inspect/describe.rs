@@ -140,6 +140,7 @@ fn of_archive(command: &ArchiveCommand) -> Pairs {
 fn of_money(command: &PaymentCommand) -> Pairs {
     let (event, mut about) = match command {
         PaymentCommand::Note { event, order, attempt, .. }
+        | PaymentCommand::Queue { event, order, attempt }
         | PaymentCommand::Voided { event, order, attempt }
         | PaymentCommand::CaptureFailed { event, order, attempt, .. } => {
             (event, vec![("order", order.to_string()), ("attempt", attempt.to_string())])

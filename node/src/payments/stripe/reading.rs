@@ -1,7 +1,7 @@
 //! Interprets the provider's objects.
 
 use boxoffice_ledger::ids::{AttemptId, EventId, OrderId, RefundId};
-use boxoffice_ledger::limits::PAYMENT_CODE_BYTES_MAX;
+use boxoffice_ledger::limits::{PAYMENT_CODE_BYTES_MAX, PAYMENT_URL_BYTES_MAX};
 use boxoffice_ledger::model::orders::{DisputeState, RefundReport, failure};
 use boxoffice_ledger::money::Money;
 use boxoffice_ledger::states::RefundState;
@@ -42,12 +42,18 @@ pub fn id(object: &Value) -> Result<&str, NoResponse> {
 pub fn payment_status(intent: &Value) -> Option<ProviderStatus> {
     let amount = |value: &Value| amounts::read(intent, value).ok();
     Some(match intent["status"].as_str()? {
-        "requires_action" => {
-            let url = intent["next_action"]["redirect_to_url"]["url"].as_str().unwrap_or_default();
-            ProviderStatus::RequiresAction { url: url.to_owned() }
-        }
+        "requires_action" => match intent["next_action"]["redirect_to_url"]["url"].as_str().filter(|url| is_page(url)) {
+            Some(url) => ProviderStatus::RequiresAction { url: url.to_owned() },
+            None => {
+                tracing::error!(payment = %intent["id"], action = %intent["next_action"]["type"], "cannot show the bank's action");
+                ProviderStatus::Declined { code: failure::PROVIDER_ERROR.into() }
+            }
+        },
         "processing" | "requires_confirmation" => ProviderStatus::Processing,
-        "requires_capture" => ProviderStatus::Authorized { amount: amount(&intent["amount_capturable"])? },
+        "requires_capture" => {
+            let card = intent["latest_charge"]["payment_method_details"]["card"]["fingerprint"].as_str().map(str::to_owned);
+            ProviderStatus::Authorized { amount: amount(&intent["amount_capturable"])?, card }
+        }
         "succeeded" => {
             let refunded = amount(&intent["latest_charge"]["amount_refunded"]).unwrap_or_default();
             ProviderStatus::Captured { amount: amount(&intent["amount_received"])?, refunded }
@@ -56,6 +62,10 @@ pub fn payment_status(intent: &Value) -> Option<ProviderStatus> {
         "requires_payment_method" => ProviderStatus::Declined { code: failure_code(&intent["last_payment_error"]) },
         _ => return None,
     })
+}
+
+fn is_page(url: &str) -> bool {
+    url.len() <= PAYMENT_URL_BYTES_MAX && (url.starts_with("https://") || url.starts_with("http://"))
 }
 
 /// The state and the reference of a payment intent.

@@ -26,8 +26,13 @@ fn every_status_has_a_meaning() {
     let captured = json!({"amount_received": 900, "latest_charge": {"amount_refunded": 300}});
     let table = [
         ("requires_action", action, Some(ProviderStatus::RequiresAction { url: "https://bank/1".into() })),
+        (
+            "requires_action",
+            json!({"next_action": {"type": "use_stripe_sdk"}}),
+            Some(ProviderStatus::Declined { code: failure::PROVIDER_ERROR.into() }),
+        ),
         ("processing", json!({}), Some(ProviderStatus::Processing)),
-        ("requires_capture", json!({"amount_capturable": 900}), Some(ProviderStatus::Authorized { amount: 900 })),
+        ("requires_capture", json!({"amount_capturable": 900}), Some(ProviderStatus::Authorized { amount: 900, card: None })),
         ("succeeded", captured, Some(ProviderStatus::Captured { amount: 900, refunded: 300 })),
         (
             "succeeded",
@@ -133,7 +138,10 @@ fn event(kind: &str, more: Value) -> Option<ProviderEvent> {
 #[test]
 fn events_name_their_payment_and_its_origin_if_they_have_it() {
     let authorized = event("payment_intent", json!({"amount_capturable": 700, "metadata": metadata("arena")})).unwrap();
-    assert_eq!((authorized.about, authorized.reference.as_str()), (Subject::Attempt(ProviderStatus::Authorized { amount: 700 }), "pi_1"));
+    assert_eq!(
+        (authorized.about, authorized.reference.as_str()),
+        (Subject::Attempt(ProviderStatus::Authorized { amount: 700, card: None }), "pi_1")
+    );
     assert_eq!(authorized.origin, Some(Origin { attempt: AttemptId(5), order: OrderId(7), event: EventId(9) }));
     let refund = event("refund", json!({"metadata": {"refund": RefundId(77).to_string(), "tickets": "0,2"}})).unwrap();
     assert!(matches!(refund.about, Subject::Refund(report) if report.refund == Some(RefundId(77)) && report.tickets == [0, 2]));

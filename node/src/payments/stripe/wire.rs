@@ -8,9 +8,10 @@ use boxoffice_cluster_config::request_tag::LOG_TARGET;
 use parking_lot::Mutex;
 use reqwest::header::{AUTHORIZATION, CONTENT_TYPE, HeaderMap, HeaderName, HeaderValue};
 use serde_json::Value;
+use tokio::sync::Semaphore;
 use tracing::Instrument;
 
-use super::reading;
+use super::{INTENTS, REFUNDS, reading};
 use crate::payments::health::Requests;
 use crate::payments::pacer::Pacer;
 use crate::payments::{NoResponse, http};
@@ -19,10 +20,16 @@ use crate::standby::Standby;
 /// The version of Stripe's API that the adapter uses.
 pub const API_VERSION: &str = "2024-06-20";
 
+/// How often a request is sent while it gets 429. A new payment is sent once: it waits in the ledger instead.
+const TRIES_MAX: usize = 4;
+
+/// The most concurrent requests.
+const CONCURRENT_MAX: usize = 1024;
+
 /// Maximum size of a response.
 const RESPONSE_BYTES_MAX: usize = 2 * 1024 * 1024;
 
-/// A response about the request itself. Everything else (no response, a server error, a rate limit) is [`NoResponse`].
+/// A response about the request itself. Everything else (no response, a server error) is [`NoResponse`].
 #[derive(Debug)]
 pub enum ApiResponse {
     Object {
@@ -34,6 +41,8 @@ pub enum ApiResponse {
     Refused(Value),
     /// The API key is wrong, or lacks a permission.
     Denied(Value),
+    /// The request was not sent, or got a 429. It did nothing.
+    RateLimited,
     /// No request with this idempotency key can succeed: the first one had other parameters, or ended with a server error that the provider
     /// repeats. That first request may have had an effect, or may still have one.
     KeySpent,
@@ -53,6 +62,7 @@ pub struct Wire {
     pacer: Arc<Pacer>,
     pub standby: Standby,
     requests: Mutex<Requests>,
+    concurrent: Semaphore,
 }
 
 /// A response that was received completely.
@@ -78,7 +88,7 @@ impl Wire {
         ]);
         let base_url = base_url.trim_end_matches('/').to_owned();
         let http = http::client(std::slice::from_ref(&base_url)).context("cannot create an HTTP client for the payment provider")?;
-        Ok(Self { http, base_url, headers, pacer, standby, requests: Mutex::default() })
+        Ok(Self { http, base_url, headers, pacer, standby, requests: Mutex::default(), concurrent: Semaphore::new(CONCURRENT_MAX) })
     }
 
     /// Reads an object; `None` if it does not exist.
@@ -90,7 +100,7 @@ impl Wire {
                 tracing::warn!(path, code = reading::code(&error), "the payment provider refused a query");
                 Ok(None)
             }
-            ApiResponse::Denied(_) | ApiResponse::KeySpent => Err(NoResponse),
+            ApiResponse::Denied(_) | ApiResponse::RateLimited | ApiResponse::KeySpent => Err(NoResponse),
         }
     }
 
@@ -141,32 +151,39 @@ impl Wire {
         match &response {
             Ok(ApiResponse::Denied(error)) => self.record_account_error(path, error),
             Ok(ApiResponse::KeySpent) | Err(NoResponse) => self.requests.lock().no_response += 1,
+            Ok(ApiResponse::RateLimited) => {}
             Ok(_) => self.requests.lock().responded += 1,
         }
         response
     }
 
     async fn send_in_turn(&self, path: &str, request: reqwest::RequestBuilder) -> Result<ApiResponse, NoResponse> {
-        // Buyers wait only for cards and authorizations.
-        let is_background = !path.starts_with("/v1/payment_") || path.ends_with("/capture") || path.ends_with("/cancel");
-        let turn = if is_background { Some(self.pacer.acquire_background().await) } else { self.pacer.acquire_urgent().await };
-        let Some(turn) = turn else {
-            tracing::warn!(path, "did not send a request to the payment provider, because too many are waiting");
-            return Err(NoResponse);
-        };
-        let received = self.exchange(path, request).await;
-        turn.end(received.as_ref().ok().map(|received| received.status));
-        let Received { status, replayed, body } = received?;
-        classify(status, replayed, body)
-            .inspect_err(|NoResponse| tracing::warn!(path, status, "the payment provider returned an unexpected response"))
+        let request = request.headers(self.headers.clone()).build().map_err(|_| NoResponse)?;
+        let (endpoint, is_read) = (endpoint(request.method().as_str(), path), request.method().is_safe());
+        let is_new_payment = !is_read && path == INTENTS;
+        for _ in 0..if is_new_payment { 1 } else { TRIES_MAX } {
+            if !is_new_payment {
+                self.pacer.acquire(&endpoint, is_read && path != REFUNDS).await;
+            } else if !self.pacer.try_acquire(&endpoint).await {
+                break;
+            }
+            let Received { status, replayed, body } = self.exchange(path, request.try_clone().ok_or(NoResponse)?).await?;
+            if status != 429 {
+                let warn = |_: &NoResponse| tracing::warn!(path, status, "the payment provider returned an unexpected response");
+                return classify(status, replayed, body).inspect_err(warn);
+            }
+            self.pacer.back_off(&endpoint);
+        }
+        Ok(ApiResponse::RateLimited)
     }
 
-    async fn exchange(&self, path: &str, request: reqwest::RequestBuilder) -> Result<Received, NoResponse> {
+    async fn exchange(&self, path: &str, request: reqwest::Request) -> Result<Received, NoResponse> {
+        let _permit = self.concurrent.acquire().await;
         let lost = |error: reqwest::Error| {
             tracing::warn!(path, error = %error.without_url(), "the payment provider did not answer");
             NoResponse
         };
-        let mut response = request.headers(self.headers.clone()).send().await.map_err(lost)?;
+        let mut response = self.http.execute(request).await.map_err(lost)?;
         let status = response.status().as_u16();
         let replayed = response.headers().get("idempotent-replayed").is_some_and(|value| value == "true");
         let mut bytes = Vec::new();
@@ -179,6 +196,12 @@ impl Wire {
         }
         Ok(Received { status, replayed, body: serde_json::from_slice(&bytes).unwrap_or_default() })
     }
+}
+
+/// The name under which Stripe limits a request: its method and its path, without the id.
+pub fn endpoint(method: &str, path: &str) -> String {
+    let parts: Vec<&str> = path.split('/').enumerate().map(|(place, part)| if place == 3 { "ID" } else { part }).collect();
+    format!("{method} {}", parts.join("/"))
 }
 
 /// Classifies a response.

@@ -12,9 +12,8 @@ use boxoffice_ledger::time::{Millis, Now};
 
 use super::passwords::done_by_link;
 use crate::accounts::credentials::{Kind, Named};
-use crate::mail::{Email, SendError, notices, templates};
+use crate::mail::{Email, notices, templates};
 use crate::new_id;
-use crate::service::shards::mail_result;
 use crate::service::{Service, linearizable, refused};
 
 /// Maximum number of a guest's orders in one e-mail.
@@ -34,9 +33,9 @@ const TICKETS_MAX: usize = 1000;
 impl Guests for Service {
     async fn open_guest(&self, cx: Context, email: &str, name: String, visitor: Visitor) -> BackendResult<OpenedSession> {
         let user = UserId::new(new_id::now_ms(), new_id::slot_of_email(email), new_id::entropy());
-        self.guest_write(cx, user, GuestCommand::Open { email: email.into(), name: name.clone() }).await?;
-        let account = boxoffice_api::backend::Account::new(user, email.into(), name, Role::Guest);
-        self.guest_session(cx, account, unproved_session(user), visitor).await
+        let account = boxoffice_api::backend::Account::new(user, email.into(), name.clone(), Role::Guest);
+        let create = |session| AccountCommand::Guest { user, command: self.new_guest(user, email.into(), name, Some(session)) };
+        self.guest_session(cx, account, unproved_session(user), visitor, create).await
     }
 
     async fn open_guest_link(&self, cx: Context, token: &str) -> BackendResult<OpenedSession> {
@@ -46,7 +45,8 @@ impl Guests for Service {
         }
         let session = SessionId::new(new_id::now_ms(), account.id.slot(), new_id::entropy());
         // A stranger may have created this guest, so the session does not record where the owner of the address is.
-        self.guest_session(cx, self.account_view(&account), session, Visitor::default()).await
+        let open = |command| AccountCommand::Session { user: account.id, command };
+        self.guest_session(cx, self.account_view(&account), session, Visitor::default(), open).await
     }
 
     async fn claim_guest(&self, cx: Context, request: Request, token: &str, password: String) -> BackendResult<Written<()>> {
@@ -82,43 +82,35 @@ impl Guests for Service {
 }
 
 impl Service {
-    /// Mails a guest the link to their tickets, with the orders that they have had no e-mail about.
-    pub async fn mail_new_orders(&self, cx: Context, user: UserId) -> Result<bool, SendError> {
-        let account = self.account_now(cx, user).await?.ok_or(Failure::NotFound("user"))?;
-        if account.email.is_empty() {
-            return Ok(false);
-        }
-        self.mail.send(self.guest_email(cx, &account, templates::ORDERED, account.invited).await?).await?;
-        Ok(true)
-    }
-
-    /// Records how many orders a guest has been e-mailed about.
-    pub async fn mark_mailed(&self, cx: Context, user: UserId, orders: u32) -> BackendResult<()> {
-        self.guest_write(cx, user, GuestCommand::Invited { orders }).await
-    }
-
-    /// Mails the guests with this address the links to their tickets. Returns whether there are any.
-    pub async fn mail_guests_at(&self, cx: Context, email: &str) -> Result<bool, SendError> {
+    /// Queues an e-mail with the link to their tickets for each guest with this address.
+    pub async fn notify_guests_at(&self, cx: Context, email: &str) -> BackendResult<()> {
         let group = self.user_slot_group(new_id::slot_of_email(email));
-        let guests = self.ask(cx, group).guests_at(email.into(), GUESTS_MAX).await?.value;
-        let has_any = !guests.is_empty();
-        for guest in guests {
-            mail_result(self.ask_user(cx, guest.id).mail_guest(guest).await)?;
+        for guest in self.ask(cx, group).guests_at(email.into(), GUESTS_MAX).await?.value {
+            self.write_account(cx, guest.id, &AccountCommand::MailTickets { user: guest.id, order: None }).await?;
         }
-        Ok(has_any)
+        Ok(())
     }
 
-    /// The e-mail to a guest with the link to their tickets, and all orders except the first `after`.
-    pub async fn guest_email(&self, cx: Context, guest: &Account, reason: templates::Reason, after: u32) -> BackendResult<Email> {
+    /// The command that creates a guest. It has their link, so that the e-mail about an order needs no entry for that.
+    pub fn new_guest(&self, user: UserId, email: String, name: String, session: Option<SessionCommand>) -> GuestCommand {
+        GuestCommand::Open { email, name, link: self.credentials.hash(&self.guest_token(user, 0)), session }
+    }
+
+    fn guest_token(&self, user: UserId, version: u32) -> String {
+        self.credentials.stable(Kind::Guest, Named { user, object: version.into() })
+    }
+
+    /// The e-mail to a guest with the link to their tickets, and their orders.
+    pub async fn guest_email(&self, cx: Context, guest: &Account, reason: templates::Reason) -> BackendResult<Email> {
         let link = self.guest_link(cx, guest).await?;
-        let (text, orders) = self.orders_after(guest, after)?;
+        let (text, orders) = self.newest_orders(guest)?;
         let tickets = self.mailed_tickets(cx, guest.id, &orders).await?;
         Ok(Email { tickets, ..templates::guest_tickets(guest.email.to_string(), reason, &link, &text) })
     }
 
     /// The link to a guest's tickets. It is the same in all e-mails, until the guest ends all access.
     pub async fn guest_link(&self, cx: Context, guest: &Account) -> BackendResult<String> {
-        let token = self.credentials.stable(Kind::Guest, Named { user: guest.id, object: guest.version.into() });
+        let token = self.guest_token(guest.id, guest.version);
         let hash = self.credentials.hash(&token);
         let at = self.account_ledger(self.user_group(guest.id))?.read().at();
         if !guest.is_guest_link(hash, at.plus(RENEW_BEFORE)) {
@@ -127,13 +119,10 @@ impl Service {
         Ok(format!("{}/#/guest/{token}", self.mail.base_url()))
     }
 
-    /// The text about all orders of a guest except the first `after`, for an e-mail, and their ids.
-    fn orders_after(&self, guest: &Account, after: u32) -> BackendResult<(String, Vec<OrderId>)> {
+    /// The text about the newest orders of a guest, for an e-mail, and their ids.
+    fn newest_orders(&self, guest: &Account) -> BackendResult<(String, Vec<OrderId>)> {
         let group = self.user_group(guest.id);
-        let orders: Vec<_> = {
-            let accounts = self.account_ledger(group)?.read();
-            newest(accounts.orders_of(guest.id, None).collect(), after as usize).collect()
-        };
+        let orders: Vec<_> = self.account_ledger(group)?.read().orders_of(guest.id, None).take(ORDERS_MAX).collect();
         let mut text = String::new();
         for order in &orders {
             let Some(event) = self.event_view(order.event) else { continue };
@@ -164,13 +153,14 @@ impl Service {
         account: boxoffice_api::backend::Account,
         session: SessionId,
         visitor: Visitor,
+        wrap: impl FnOnce(SessionCommand) -> AccountCommand,
     ) -> BackendResult<OpenedSession> {
         let user = account.user;
         let refresh_token = self.credentials.draw(Kind::Refresh, Named { user, object: session.0 });
         let Visitor { address, user_agent: agent, .. } = visitor;
         let token = self.credentials.hash(&refresh_token);
         let command = SessionCommand::Open { session, version: account.version, token, address, agent, totp_step: None };
-        let applied = self.write_account(cx, user, &AccountCommand::Session { user, command }).await?;
+        let applied = self.write_account(cx, user, &wrap(command)).await?;
         match applied.outcome {
             AccountOutcome::Done => Ok(OpenedSession { account, session, refresh_token, device: None }),
             AccountOutcome::Rejected(Rejection::VersionMismatch { .. } | Rejection::NotFound { .. }) => Err(Failure::LinkExpired),
@@ -203,25 +193,5 @@ impl Service {
             Err(Failure::Rejected(Rejection::NotFound { .. } | Rejection::WrongState { .. }, _)) => Ok(false),
             Err(failure) => Err(failure),
         }
-    }
-}
-
-/// The first [`ORDERS_MAX`] of a list, newest first, without the `known` oldest ones.
-fn newest<T>(newest_first: Vec<T>, known: usize) -> impl Iterator<Item = T> {
-    let new = newest_first.len().saturating_sub(known);
-    newest_first.into_iter().take(new.min(ORDERS_MAX))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_new_orders_are_listed_however_many_there_were() {
-        let listed = |orders: usize, known| newest((0..orders).rev().collect(), known).collect::<Vec<_>>();
-        assert_eq!(listed(3, 1), [2, 1]);
-        assert_eq!(listed(203, 200), [202, 201, 200]);
-        assert!(listed(1, 1).is_empty());
-        assert_eq!(listed(500, 0).len(), ORDERS_MAX);
     }
 }

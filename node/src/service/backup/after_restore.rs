@@ -53,7 +53,7 @@ impl Lost {
     /// What the provider still reserves or keeps, in minor units.
     fn outstanding(&self) -> u64 {
         match self.0.status {
-            ProviderStatus::Authorized { amount } => amount,
+            ProviderStatus::Authorized { amount, .. } => amount,
             ProviderStatus::Captured { amount, refunded } => amount.saturating_sub(refunded),
             _ => 0,
         }

@@ -30,7 +30,6 @@ use crate::backup::reading;
 use crate::backup::restore::format_time;
 use crate::backup::target::Target;
 use crate::backup::{self, chain, disk, lists, location, media};
-use crate::service::payments::reconcile::clip;
 use crate::service::workers::{context, leads_catalog, write};
 use crate::service::{Service, blocking_messages, linearizable};
 
@@ -309,8 +308,7 @@ impl LeaderState {
             now.failure = Some(format!("{error:#}"));
         });
         if let Some(backup) = self.making.take().or(asked) {
-            let (started_at, failure) =
-                (Timestamp(backup.made_at_ms() * 1000).min(service.clock()), clip(&format!("{error:#}"), FAILURE_BYTES_MAX));
+            let (started_at, failure) = (Timestamp(backup.made_at_ms() * 1000).min(service.clock()), clip(&format!("{error:#}")));
             let (node, ended_at, until) = (service.node.0, service.clock(), Timestamp(0));
             record_result(service, BackupNote { backup, started_at, ended_at, node, bytes: 0, until, failure }).await;
         }
@@ -447,4 +445,8 @@ async fn forget_old(target: &Target, newest: BackupId, keep: usize) -> anyhow::R
         }
     }
     Ok(())
+}
+
+fn clip(failure: &str) -> String {
+    failure[..failure.floor_char_boundary(FAILURE_BYTES_MAX)].to_owned()
 }

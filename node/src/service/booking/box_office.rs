@@ -1,7 +1,7 @@
 //! Sales at the box office. Staff hold the seats, and one entry sells them to a new guest. The payment provider is not involved.
 
 use boxoffice_api::backend::{BackendResult, Booking, Failure, HoldInput, InPersonSale, Payment, Person, WriteContext, Written};
-use boxoffice_ledger::command::{GuestCommand, HoldBounds, PaymentCommand, Role, SeatCommand};
+use boxoffice_ledger::command::{HoldBounds, PaymentCommand, Role, SeatCommand};
 use boxoffice_ledger::ids::{EventId, HoldId, OrderId, Slot, UserId};
 use boxoffice_ledger::model::orders::InPerson;
 use boxoffice_ledger::outcome::{HoldInfo, SeatOutcome};
@@ -41,7 +41,7 @@ impl Service {
         let seed = new_id::request(b"buyer", request.id.0, &request.fingerprint.to_le_bytes()).id.0;
         let slot = if email.is_empty() { self.slot_in_own_shard(seed as u16) } else { new_id::slot_of_email(&email) };
         let buyer = UserId(new_id::in_slot(seed, slot));
-        self.guest_write(cx, buyer, GuestCommand::Open { email, name }).await?;
+        self.guest_write(cx, buyer, self.new_guest(buyer, email, name, None)).await?;
         let (order, sale) =
             (OrderId::for_tickets(new_id::now_ms(), event.slot(), new_id::entropy()), InPerson { seller: caller.user, tender });
         let command = SeatCommand::Payment(PaymentCommand::SellInPerson { request, event, hold, order, buyer, sale });

@@ -17,8 +17,6 @@ use crate::service::Service;
 const VOTERS_MAX: usize = 5;
 /// How often the registry is read.
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
-/// For this many looks after its last request to the payment provider, a node has a share of the provider's rate.
-const BUSY_POLLS: u32 = 20;
 
 /// The voters and the members that a group should have. Every present member whose shard has the group has a replica. Of the active ones,
 /// as many vote as improve fault tolerance; each group has a different set, so that votes and leaders spread. `None` while none is active.
@@ -73,20 +71,10 @@ pub fn book(catalog: &CatalogLedger) -> Option<AddressBook> {
     (!members.is_empty()).then_some(book)
 }
 
-/// Keeps this node's address book and its share of the payment provider's rate up to date with the registry. Never returns.
+/// Keeps this node's address book up to date with the registry. Never returns.
 pub async fn track_registry(service: Arc<Service>) {
-    let mut idle_polls = BUSY_POLLS;
     loop {
-        idle_polls = if service.payments.pacer().take_used() { 0 } else { BUSY_POLLS.min(idle_polls + 1) };
-        let busy = service.raft.calls().exchange_busy(idle_polls < BUSY_POLLS);
-        // The other holders of this node's events get busy at the same moment as it does, so they always count.
-        let is_neighbour = |member: &Member| service.replicas.events.keys().any(|group| member.holds(group.0));
-        let has_share = |member: &Member| member.node == service.node.0 || is_neighbour(member) || busy.contains(&NodeId(member.node));
-        let book = {
-            let catalog = service.replicas.catalog.read();
-            service.payments.pacer().set_nodes(catalog.members().active().filter(|member| has_share(member)).count());
-            book(&catalog)
-        };
+        let book = book(&service.replicas.catalog.read());
         if let Some(book) = book {
             service.raft.set_book(book);
         }

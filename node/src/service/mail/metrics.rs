@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use boxoffice_api::backend::{Metric, Sample};
-use boxoffice_ledger::command::Mail;
+use boxoffice_ledger::accounts::Mail;
 use boxoffice_ledger::model::webhooks::Webhook;
 use boxoffice_ledger::time::Timestamp;
 
@@ -28,13 +28,7 @@ impl Unsent {
 
 impl Service {
     pub fn of_deliveries(&self) -> Vec<Metric> {
-        let (count, since) = *self.mail.stats.links.lock();
-        let queues = [
-            ("transactional", self.unsent_notices(Mail::Transactional)),
-            ("bulk", self.unsent_notices(Mail::Bulk)),
-            ("guests", self.unsent_to_guests()),
-            ("links", Unsent { count, age_s: since.map_or(0.0, |since| since.elapsed().as_secs_f64()) }),
-        ];
+        let queues = Mail::ALL.map(|mail| (mail.into_str(), self.unsent(mail)));
         let by_queue = |value: fn(&Unsent) -> f64| queues.iter().map(|(name, unsent)| labelled("queue", name, value(unsent))).collect();
         let tries = self.mail.stats.tries().map(|(result, count)| labelled("result", result, count));
         let mut all = vec![
@@ -50,26 +44,16 @@ impl Service {
         all
     }
 
-    fn unsent_notices(&self, mail: Mail) -> Unsent {
+    fn unsent(&self, mail: Mail) -> Unsent {
         let mut unsent = Unsent::default();
+        if mail == Mail::Urgent {
+            self.mail.links.lock().ages_ms().for_each(|(_, age_ms)| unsent.add(1, age_ms * 1000));
+        }
         for (group, replica) in &self.replicas.users {
             let (now, accounts) = (self.steady(*group), replica.read());
             let mut waiting = accounts.notices().waiting(mail);
             let count = waiting.len();
             unsent.add(count, waiting.next().map_or(0, |oldest| now.0.saturating_sub(oldest.queued_at.0)));
-        }
-        unsent
-    }
-
-    fn unsent_to_guests(&self) -> Unsent {
-        let (now, mut unsent) = (self.clock(), Unsent::default());
-        for replica in self.replicas.users.values() {
-            let accounts = replica.read();
-            for (user, orders) in accounts.unmailed_guests() {
-                let unmailed = orders.saturating_sub(accounts.user(user).map_or(0, |guest| guest.invited));
-                let oldest = accounts.orders_of(user, None).take(unmailed as usize).map(|order| order.confirmed_at).min();
-                unsent.add(1, oldest.map_or(0, |oldest| now.0.saturating_sub(oldest.0)));
-            }
         }
         unsent
     }

@@ -1,45 +1,47 @@
 //! Who gets which e-mail, and when. The texts are in [`crate::mail`].
 
 pub mod catalog_news_worker;
-pub mod guests_worker;
 pub mod links;
-pub mod links_worker;
 mod metrics;
 mod notices;
-pub mod notices_worker;
+pub mod sender_worker;
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use boxoffice_cluster_config::file::Config;
-use tokio::sync::mpsc::Sender;
+use parking_lot::Mutex;
+use tokio::sync::Notify;
 
 use crate::mail::{Email, MailStats, Mailer, SendError};
 use crate::standby::Standby;
-use links::LinkRequest;
+use links::Links;
 
 pub struct State {
     mailer: Arc<dyn Mailer>,
     standby: Standby,
     stats: MailStats,
-    /// E-mails about changes that a group may send per minute.
-    emails_per_minute: u32,
+    /// The least time between two e-mails of this node.
+    interval: Duration,
     base_url: String,
-    /// Links that people asked for, on their way to `links_worker`.
-    links: Sender<LinkRequest>,
+    links: Mutex<Links>,
+    link_added: Notify,
 }
 
 impl State {
-    pub fn new(config: &Config, mailer: Arc<dyn Mailer>, links: Sender<LinkRequest>, standby: Standby) -> Self {
-        let (emails_per_minute, base_url) = (config.mail.emails_per_minute, config.public_url_base());
-        Self { mailer, standby, stats: MailStats::default(), emails_per_minute, base_url, links }
+    pub fn new(config: &Config, mailer: Arc<dyn Mailer>, standby: Standby) -> Self {
+        let interval = config.mail.emails_per_minute.and_then(|count| Duration::from_secs(60).checked_div(count)).unwrap_or_default();
+        let (stats, links, link_added) = Default::default();
+        Self { mailer, standby, stats, interval, base_url: config.public_url_base(), links, link_added }
     }
 
-    /// Every e-mail of this node leaves here. See [`Mailer::send`].
-    pub async fn send(&self, email: Email) -> Result<(), SendError> {
-        if self.standby.is_on() {
-            return Err(SendError::Unavailable("the cluster is on standby after a restore".into()));
+    /// Every e-mail of this node leaves here. Returns whether there was one. See [`Mailer::send`].
+    async fn send(&self, email: Option<Email>) -> Result<bool, SendError> {
+        match email {
+            Some(_) if self.standby.is_on() => Err(SendError::Unavailable("the cluster is on standby after a restore".into())),
+            Some(email) => self.mailer.send(email).await.map(|()| true),
+            None => Ok(false),
         }
-        self.mailer.send(email).await
     }
 
     /// The start of links in e-mails, without a slash at its end.
@@ -49,6 +51,6 @@ impl State {
 
     /// Whether more than half of the queue of requested links is free.
     pub fn is_half_empty(&self) -> bool {
-        self.links.capacity() > self.links.max_capacity() / 2
+        self.links.lock().is_half_empty()
     }
 }

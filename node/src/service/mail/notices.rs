@@ -17,7 +17,7 @@ use boxoffice_ledger::states::HoldState;
 
 use crate::mail::notices::RefundedBy;
 use crate::mail::{Email, MailedTicket, SendError, incidents, notices, templates};
-use crate::process::blocking::blocking;
+use crate::process::blocking::in_background;
 use crate::service::changes::webhooks::allows_calls;
 use crate::service::{Service, context_of_system, linearizable};
 
@@ -28,20 +28,9 @@ const MAILED_TICKETS_MAX: usize = HOLD_ITEMS_MAX as usize;
 
 impl Service {
     /// Sends the e-mail for a notice of a group. Returns false if it is not needed any more.
-    pub(super) async fn mail_notice(&self, group: GroupId, notice: &Notice) -> Result<bool, SendError> {
-        let is_guest = self.account_ledger(group)?.read().user(notice.user).is_some_and(|account| account.role == Role::Guest);
-        // A guest gets the same content in the e-mail with the link to their tickets.
-        if is_guest && matches!(notice.news, NoticeKind::Ordered(_)) {
-            return Ok(false);
-        }
-        self.send_notice(group, notice).await
-    }
-
-    /// Like [`Service::mail_notice`], even if another e-mail has the same news.
-    pub async fn send_notice(&self, group: GroupId, notice: &Notice) -> Result<bool, SendError> {
-        let Some(message) = self.render(group, notice).await? else { return Ok(false) };
-        self.mail.send(message).await?;
-        Ok(true)
+    pub(super) async fn mail_notice(&self, group: GroupId, number: u64) -> Result<bool, SendError> {
+        let Some(notice) = self.account_ledger(group)?.read().notices().get(number).cloned() else { return Ok(false) };
+        self.mail.send(self.render(group, &notice).await?).await
     }
 
     async fn render(&self, group: GroupId, notice: &Notice) -> BackendResult<Option<Email>> {
@@ -51,14 +40,21 @@ impl Service {
         let account = self.account_ledger(group)?.read().user(notice.user).cloned();
         // Guests of the box office may have no address.
         let Some(account) = account.filter(|account| !account.email.is_empty()) else { return Ok(None) };
-        let cx = context_of_system();
+        Box::pin(self.email_to(context_of_system(), group, notice, &account)).await
+    }
+
+    async fn email_to(&self, cx: Context, group: GroupId, notice: &Notice, account: &Account) -> BackendResult<Option<Email>> {
+        // An order reports no change of its event, so any state of that will do.
+        if let (NoticeKind::Ordered(_), Some(event)) = (&notice.news, notice.event.and_then(|event| self.event_view(event))) {
+            return self.email_about_event(cx, group, notice, account, &event).await;
+        }
         // The e-mail must include the change that it reports, which this node may not have applied yet.
         self.barrier(cx, CATALOG).await?;
-        let Some(event) = notice.event else { return self.email_about_account(cx, notice, &account).await };
+        let Some(event) = notice.event else { return self.email_about_account(cx, notice, account).await };
         // The event's group cancels the sale first, and the catalog follows.
         let sale = self.newest_sale(linearizable(cx), event).await?;
         match self.event_view(event) {
-            Some(event) => self.email_about_event(cx, group, notice, &account, &EventView { sale, ..event }).await,
+            Some(event) => self.email_about_event(cx, group, notice, account, &EventView { sale, ..event }).await,
             None => Ok(None),
         }
     }
@@ -120,8 +116,7 @@ impl Service {
             orders.iter().flat_map(|order| accounts.tickets_in(user, *order)).collect()
         };
         let views = self.views_with_plans(self.ticket_views(cx, tickets, false).await);
-        let drawn =
-            blocking(move || Ok(views.into_iter().filter_map(|(view, plan)| notices::mailed(view, plan.as_deref())).collect::<Vec<_>>()));
+        let drawn = in_background(move || views.into_iter().filter_map(|(view, plan)| notices::mailed(view, plan.as_deref())).collect());
         drawn.await.map_err(|_| Failure::Overloaded(1_000))
     }
 
@@ -164,7 +159,8 @@ impl Service {
         let to = notice.to.clone().unwrap_or_else(|| account.email.to_string());
         Ok(Some(match &notice.news {
             // The links in a guest's earlier e-mails no longer work.
-            NoticeKind::AccessEnded(_) if account.role == Role::Guest => self.guest_email(cx, account, templates::ENDED, 0).await?,
+            NoticeKind::AccessEnded(_) if account.role == Role::Guest => self.guest_email(cx, account, templates::ENDED).await?,
+            NoticeKind::LinkAsked if account.role == Role::Guest => self.guest_email(cx, account, templates::ASKED).await?,
             NoticeKind::AccessEnded(ended) => self.access_ended(cx, to, account, ended).await?,
             NoticeKind::OfferMade { receiver } => templates::offer_made(to, receiver, &format!("{}/account", self.mail.base_url())),
             NoticeKind::EmailChangeAsked { email } => templates::email_changes(to, email),

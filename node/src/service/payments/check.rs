@@ -55,7 +55,7 @@ impl PaymentRecords for Service {
 impl Service {
     async fn of_provider(&self, payment: ProviderPayment) -> Result<PaymentRecord, NoResponse> {
         let mut amounts = match payment.status {
-            ProviderStatus::Authorized { amount } => PaymentAmounts { reserved: amount, ..PaymentAmounts::default() },
+            ProviderStatus::Authorized { amount, .. } => PaymentAmounts { reserved: amount, ..PaymentAmounts::default() },
             ProviderStatus::Captured { amount, refunded } => PaymentAmounts { captured: amount, refunded, ..PaymentAmounts::default() },
             _ => PaymentAmounts::default(),
         };

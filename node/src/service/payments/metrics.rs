@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use boxoffice_api::backend::{Metric, Sample};
 use boxoffice_ledger::ids::RefundId;
+use boxoffice_ledger::states::AttemptState;
 use boxoffice_ledger::time::Timestamp;
 
 use crate::service::Service;
@@ -16,7 +17,7 @@ const OPEN_MAX: usize = 10_000;
 const ACCOUNT_ERROR_TIME: Duration = Duration::from_secs(600);
 
 /// The kinds of open work, as label values.
-const KINDS: [&str; 5] = ["authorization", "capture", "cancellation", "refund", "pending_refund"];
+const KINDS: [&str; 6] = ["authorization", "capture", "cancellation", "refund", "pending_refund", "queued"];
 
 impl Service {
     pub fn of_payments(&self) -> Vec<Metric> {
@@ -69,7 +70,11 @@ impl Service {
         for seats in self.replicas.events.values() {
             let ledger = seats.read();
             for attempt in ledger.open_attempts(OPEN_MAX, OPEN_MAX) {
-                let kind = if attempt.attempt.is_live() { 0 } else { 1 + usize::from(attempt.must_cancel) };
+                let kind = match attempt.attempt.state {
+                    AttemptState::Queued => 5,
+                    _ if attempt.attempt.is_live() => 0,
+                    _ => 1 + usize::from(attempt.must_cancel),
+                };
                 add(kind, attempt.attempt.started_at.max(attempt.attempt.decided_at));
             }
             ledger.open_refunds(OPEN_MAX).iter().for_each(|open| add(3, open.refund.requested_at));

@@ -1,5 +1,6 @@
 //! Payments, orders, refunds and takings.
 
+mod bank;
 mod check;
 mod metrics;
 pub mod orders;
@@ -13,20 +14,29 @@ mod records;
 mod refund;
 
 use std::sync::Arc;
+use std::time::{Duration, Instant};
 
+use async_trait::async_trait;
+use boxoffice_api::backend::Context;
 use boxoffice_api::cache::Cache;
-use tokio::sync::Semaphore;
+use boxoffice_cluster_config::groups::CATALOG;
+use boxoffice_ledger::ids::AttemptId;
+use tokio::sync::{Mutex, Semaphore};
 
 use crate::payments::health::EventStats;
-use crate::payments::pacer::Pacer;
+use crate::payments::pacer::{Arbiter, Pacer};
 use crate::payments::{NoResponse, PaymentProvider, Payments};
+use crate::service::{Service, context_of_system};
+
+/// How long a node waits for a reservation from the catalog's leader. After that, it paces by itself.
+const RESERVATION_TIME: Duration = Duration::from_millis(300);
 
 pub struct State {
     provider: Arc<dyn PaymentProvider>,
     pacer: Arc<Pacer>,
     event_stats: EventStats,
-    /// Cards of payment methods, as hashes; see `payable.rs`.
-    cards: Cache<u64, Option<u64>>,
+    /// When the provider was last asked about each attempt at a bank. Locked while it is asked; see `bank.rs`.
+    bank_checks: Cache<AttemptId, Arc<Mutex<Option<Instant>>>>,
     /// How long buyers may take at their bank.
     bank_time_ms: u64,
     /// Permits for scans of whole sales by staff; see `records.rs`.
@@ -36,7 +46,7 @@ pub struct State {
 impl State {
     pub fn new(provider: Arc<dyn PaymentProvider>, pacer: Arc<Pacer>, bank_time_ms: u64) -> Self {
         let sale_scans = Arc::new(Semaphore::new(records::SCANS_MAX));
-        Self { provider, pacer, event_stats: EventStats::default(), cards: Cache::new(payable::CARDS_MAX), bank_time_ms, sale_scans }
+        Self { provider, pacer, event_stats: EventStats::default(), bank_checks: Cache::new(bank::CHECKS_MAX), bank_time_ms, sale_scans }
     }
 
     /// False without a payment provider.
@@ -44,7 +54,7 @@ impl State {
         self.provider.takes_payments()
     }
 
-    /// Paces the requests to the provider. Queues slow down with it, and the members of the cluster share its rate.
+    /// Paces the requests to the provider. Queues slow down with it.
     pub fn pacer(&self) -> &Pacer {
         &self.pacer
     }
@@ -52,5 +62,14 @@ impl State {
     /// See [`PaymentProvider::list`]. Without a provider, the list is empty.
     pub async fn list(&self, since_s: u64, after: Option<&str>) -> Result<Payments, NoResponse> {
         if self.takes_payments() { self.provider.list(since_s, after).await } else { Ok(Payments::default()) }
+    }
+}
+
+#[async_trait]
+impl Arbiter for Service {
+    async fn reserve(&self, endpoint: &str, ahead: Duration) -> Option<Duration> {
+        let cx = Context { deadline: Instant::now() + RESERVATION_TIME, ..context_of_system() };
+        let reserved = self.ask_leader(cx, CATALOG).reserve_provider_call(endpoint.to_owned(), ahead).await;
+        reserved.map_or_else(|_| self.payments.pacer.reserve(endpoint, ahead), |wait| wait.value)
     }
 }

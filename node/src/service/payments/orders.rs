@@ -10,7 +10,10 @@ use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId};
 use boxoffice_ledger::model::orders::{Attempt, DisputeState, Order, Refund, Takings};
 use boxoffice_ledger::money::Currency;
+use boxoffice_ledger::states::AttemptState;
 
+use super::reconcile::StepOutcome;
+use crate::payments::Origin;
 use crate::service::Service;
 use crate::service::archive::reads::FoundOrder;
 
@@ -52,8 +55,16 @@ impl Orders for Service {
     }
 
     async fn order(&self, cx: Context, caller: Caller, order: OrderId) -> BackendResult<Read<OrderView>> {
-        let Read { value: FoundOrder { event, currency, order: known }, revision, age_ms } = self.order_of(cx, caller, order).await?;
-        let mine = known.user == caller.user;
+        let mut found = self.order_of(cx, caller, order).await?;
+        let mine = found.value.order.user == caller.user;
+        // The bank sends its buyer back to the order.
+        if let Some(last) = found.value.order.attempts.last().filter(|last| mine && last.state == AttemptState::RequiresAction) {
+            let origin = Origin { event: found.value.event, order, attempt: last.id };
+            if Box::pin(self.check_bank(cx, origin, false)).await == StepOutcome::Moved {
+                found = self.order_of(cx, caller, order).await.unwrap_or(found);
+            }
+        }
+        let Read { value: FoundOrder { event, currency, order: known }, revision, age_ms } = found;
         let tax = self.replicas.catalog.read().event(event).and_then(|event| Some((event.tax_bps?, event.tax_in(known.total))));
         let value = OrderView {
             order,

@@ -21,13 +21,16 @@ use boxoffice_raft::crash_point;
 
 use super::orders::progress;
 use crate::new_id;
-use crate::payments::{NoResponse, Origin, ProviderAttempt};
+use crate::payments::{NoResponse, Origin, ProviderAttempt, ProviderStatus};
 use crate::service::booking::hold::check_same_slot;
 use crate::service::catalog::events::invalid;
 use crate::service::{Applied, Service, refused};
 
 /// Part of a request's time that is reserved for recording the provider's response.
 const WRITE_TIME: Duration = Duration::from_secs(2);
+
+/// New payments line up behind a queued one that has waited this long, in milliseconds. A younger one may be at the provider already.
+const OVERTAKEN_MS_MAX: u64 = 3_000;
 
 /// A payment that this request handles.
 struct ActivePayment {
@@ -76,11 +79,7 @@ impl Payments for Service {
         let order = OrderId::for_tickets(new_id::now_ms(), event.slot(), new_id::entropy());
         let attempt = attempt_of(request, event);
         self.cancel_authentication(write, event, hold, Some(attempt)).await?;
-        // The provider limits the number of requests, so only buyers who can pay may cause one.
-        let found = self.get_hold(cx, caller, event, hold).await;
-        let can_pay = found.is_ok_and(|found| matches!(found.value.hold.state, HoldState::Active | HoldState::Paying));
-        let card = if can_pay { self.card_of(event, &method).await } else { None };
-        let begin = SeatCommand::PayBegin { request, event, hold, user: caller.user, order, attempt, method: method.clone(), card };
+        let begin = SeatCommand::PayBegin { request, event, hold, user: caller.user, order, attempt, method: method.clone() };
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &begin).await?;
         crash_point!("payment.after_pay_begin");
         let (revision, replayed) = (applied.revision, applied.replayed);
@@ -92,6 +91,9 @@ impl Payments for Service {
                 // These futures are large, and free orders do not need them.
                 if replayed {
                     return Box::pin(self.resume_payment(begun)).await;
+                }
+                if self.has_queue(event)? {
+                    return Box::pin(self.authorize(begun, async { Ok((ProviderStatus::RateLimited, String::new())) })).await;
                 }
                 let total = Money { amount: begun.info.total, currency: begun.info.currency };
                 let charge = Box::pin(self.charge(begun.origin, caller.user, total, method, self.clock())).await;
@@ -114,7 +116,12 @@ impl Payments for Service {
 }
 
 impl Service {
-    /// Cancels an attempt that waits at the buyer's bank, because the buyer pays in another way or releases the hold. From then on the
+    fn has_queue(&self, event: EventId) -> BackendResult<bool> {
+        let first = self.seats(event)?.read().queued_attempts(1).pop();
+        Ok(first.is_some_and(|first| self.steady(self.event_group(event)).since(first.attempt.begun).0 > OVERTAKEN_MS_MAX))
+    }
+
+    /// Cancels an attempt at the bank if the buyer pays in another way, and also a queued one if they release the hold. From then on the
     /// attempt can never be confirmed, and the payment worker cancels it at the provider. `new` is the attempt of a request to pay. A
     /// request that repeats an earlier one cancels nothing, and neither does one for which no attempt is left.
     ///
@@ -144,7 +151,8 @@ impl Service {
         let (revision, _) = self.barrier(cx, group).await?;
         let Some(order) = paid_by_another() else { return Ok(()) };
         let can_retry = new.is_none() || order.has_attempts_left();
-        if let Some(last) = order.attempts.last().filter(|last| last.state == AttemptState::RequiresAction && can_retry) {
+        let can_cancel = |state| (state == AttemptState::RequiresAction && can_retry) || (state == AttemptState::Queued && new.is_none());
+        if let Some(last) = order.attempts.last().filter(|last| can_cancel(last.state)) {
             let fail = SeatCommand::PayFail { event, order: order.id, attempt: last.id, code: failure::CANCELLED.into() };
             Box::pin(self.write_payment(cx, fail, event)).await?;
             self.barrier(cx, group).await?;
@@ -225,11 +233,17 @@ impl Service {
             AttemptState::Authorized | AttemptState::Captured | AttemptState::Voided => {
                 Ok(begun.written(Payment::Confirmed(order.confirmation(begun.info.currency)), revision))
             }
+            AttemptState::Failed if *found.code == *failure::CARD_LIMIT => {
+                let limit = self.seats(event)?.read().event(event).map_or(0, |sale| sale.card_limit());
+                refused(Rejection::CardLimit { limit }, revision, begun.replayed)
+            }
             AttemptState::Failed | AttemptState::CaptureFailed => {
                 let hold = self.seats(event)?.read().hold(event, order.hold).unwrap_or_else(|| begun.info.clone());
                 Err(begun.failure(found.code.to_string(), hold))
             }
-            AttemptState::Created | AttemptState::Unknown | AttemptState::RequiresAction => Ok(begun.pending(progress(&order), revision)),
+            AttemptState::Created | AttemptState::Queued | AttemptState::Unknown | AttemptState::RequiresAction => {
+                Ok(begun.pending(progress(&order), revision))
+            }
         }
     }
 }

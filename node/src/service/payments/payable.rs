@@ -1,22 +1,13 @@
-//! Limits of the payment provider, checked before anything is sold, and the card behind a payment method, checked before seats are pinned.
-
-use std::time::Duration;
+//! Limits of the payment provider, checked before anything is sold.
 
 use boxoffice_api::backend::{BackendResult, Failure, Problem};
 use boxoffice_ledger::command::{HoldBounds, SaleTerms};
-use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::pricing::Policy;
 use boxoffice_ledger::money::{Currency, Money};
 
 use crate::payments::Payable;
 use crate::service::Service;
 use crate::service::catalog::events::invalid;
-
-/// How long the provider may take to identify the card of a payment method. The payment waits for it.
-const CARD_TIME: Duration = Duration::from_secs(2);
-
-/// Number of payment methods whose card is cached. It never changes.
-pub const CARDS_MAX: usize = 20_000;
 
 impl Service {
     /// The totals that the provider accepts, as limits of a hold. In a currency that it does not support, only free holds are possible.
@@ -88,22 +79,5 @@ impl Service {
             Some((at, detail)) => Err(invalid(&format!("/pricing/{at}"), "not_payable", &detail)),
             None => Ok(()),
         }
-    }
-
-    /// A keyed hash of the card behind a payment method, if the event limits the tickets per buyer. It is also `None` when the method is
-    /// not a card, or the provider does not respond in time: the payment then continues without this limit.
-    pub(super) async fn card_of(&self, event: EventId, method: &str) -> Option<u64> {
-        let is_limited = self.seats(event).ok()?.read().event(event)?.terms().per_user_limit > 0;
-        if !is_limited || method.is_empty() {
-            return None;
-        }
-        let key = self.credentials.short_hash(method.as_bytes());
-        if let Some(known) = self.payments.cards.get(&key) {
-            return known;
-        }
-        let asked = tokio::time::timeout(CARD_TIME, self.payments.provider.card(method)).await;
-        let card = asked.ok()?.ok()?.map(|fingerprint| self.credentials.short_hash(fingerprint.as_bytes()));
-        self.payments.cards.put(key, card);
-        card
     }
 }

@@ -26,7 +26,7 @@ pub const REQUEST_OWNS_ATTEMPT_MS: u64 = 10_000;
 /// Why an event must be handled again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RetryReason {
-    /// The request that created the attempt is still at work.
+    /// The request or worker that sends the attempt is still at work.
     InProgress,
     /// The provider or the event's group did not respond.
     NoResponse,
@@ -91,7 +91,8 @@ impl Service {
         let Some(mut known) = self.known_attempt(origin).await? else { return Ok(()) };
         if known.attempt.reference.is_empty() {
             let age = known.now.since(known.attempt.begun);
-            if known.attempt.state == AttemptState::Created && age.0 <= REQUEST_OWNS_ATTEMPT_MS {
+            let is_owned = known.attempt.state == AttemptState::Created && age.0 <= REQUEST_OWNS_ATTEMPT_MS;
+            if is_owned || known.attempt.state == AttemptState::Queued {
                 return Err(RetryReason::InProgress);
             }
             // If the attempt has failed, now or later, the payment worker cancels this reference.
@@ -105,12 +106,15 @@ impl Service {
             }
             return Ok(());
         }
-        if let Subject::Attempt(_) = event.about {
-            // This only saves the buyer a wait: the payment worker asks too.
-            if known.attempt.is_live() {
-                self.reconcile_attempt(origin).await;
-            }
-            return Ok(());
+        if let Subject::Attempt(status) = &event.about {
+            // The event does not name the card, and may be outdated. So the provider is asked.
+            let step = match (known.attempt.state, status) {
+                (_, ProviderStatus::RequiresAction { .. } | ProviderStatus::Processing) => StepOutcome::Waits,
+                (AttemptState::RequiresAction, _) => self.check_bank(context_of_system(), origin, true).await,
+                (AttemptState::Unknown, _) => self.reconcile_attempt(origin).await,
+                _ => StepOutcome::Waits,
+            };
+            return if step == StepOutcome::NoResponse { Err(RetryReason::NoResponse) } else { Ok(()) };
         }
         // Refunds and disputes belong to a captured payment, and the ledger may not know yet that it is: confirm, then capture.
         for _ in 0..2 {

@@ -21,12 +21,15 @@ use crate::payments::events::ProviderEvent;
 use crate::service::Service;
 use crate::service::workers::{PAUSE, context, leads_catalog, write};
 
-/// The pause between rounds is this fraction of the time since the last event, within these bounds. Providers limit reads per payment.
+/// The pause between rounds is this fraction of the time since the last event, within these bounds. Stripe allows an idle shop 10,000
+/// reads a month, and a round makes up to two.
 const IDLE_DIVISOR: u32 = 20;
-const ROUND_PAUSE: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(60));
+const ROUND_PAUSE: (Duration, Duration) = (Duration::from_secs(2), Duration::from_secs(600));
+/// The longest pause while a payment is undecided. Without webhooks, only the list may report its result.
+const PAYING_PAUSE: Duration = Duration::from_secs(5);
 
 /// Number of events that are handled concurrently.
-const CONCURRENCY: usize = 16;
+const CONCURRENCY: usize = 50;
 
 /// How far the provider's clock may be behind ours, in seconds.
 const CLOCKS_S: u64 = 86_400;
@@ -42,10 +45,26 @@ pub async fn run(service: Arc<Service>) {
         while leads_catalog(&service) {
             if follower.read_page(&service).await != Ok(true) {
                 follower.poll_refund(&service).await;
-                tokio::time::sleep((follower.active_at.elapsed() / IDLE_DIVISOR).clamp(ROUND_PAUSE.0, ROUND_PAUSE.1)).await;
+                rest(&service, pause_after(follower.active_at.elapsed())).await;
             }
         }
         *service.payments.event_stats.caught_up_at.lock() = None;
+    }
+}
+
+fn pause_after(idle: Duration) -> Duration {
+    (idle / IDLE_DIVISOR).clamp(ROUND_PAUSE.0, ROUND_PAUSE.1)
+}
+
+/// Sleeps, but not for long if somebody is paying.
+async fn rest(service: &Service, mut left: Duration) {
+    let is_paying = |group| async move { service.ask(context(), group).live_attempt_exists().await.is_ok_and(|found| found.value) };
+    loop {
+        tokio::time::sleep(left.min(PAYING_PAUSE)).await;
+        left = left.saturating_sub(PAYING_PAUSE);
+        if left.is_zero() || !leads_catalog(service) || join_all(service.counts.event_groups().map(is_paying)).await.contains(&true) {
+            return;
+        }
     }
 }
 
@@ -129,4 +148,15 @@ impl Follower {
 async fn first_pending(service: &Service, from: RefundId) -> Option<(RefundId, EventId, OrderId, String)> {
     let firsts = join_all(service.counts.event_groups().map(|group| service.ask(context(), group).pending_refund(from))).await;
     firsts.into_iter().filter_map(|first| first.ok()?.value).min()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_idle_shop_stays_below_stripes_reads_per_month() {
+        let rounds = std::iter::successors(Some(Duration::ZERO), |idle| Some(*idle + pause_after(*idle)));
+        assert!(2 * rounds.take_while(|idle| idle.as_secs() < 31 * 86_400).count() < 10_000);
+    }
 }

@@ -10,7 +10,6 @@ use boxoffice_api::backend::Context;
 use boxoffice_cluster_config::request_tag::LOG_TARGET;
 use boxoffice_ledger::command::{PaymentCommand, SeatCommand};
 use boxoffice_ledger::ids::{EventId, UserId};
-use boxoffice_ledger::limits::PAYMENT_URL_BYTES_MAX;
 use boxoffice_ledger::model::orders::{OpenAttempt, failure};
 use boxoffice_ledger::money::Money;
 use boxoffice_ledger::outcome::SeatOutcome;
@@ -47,6 +46,7 @@ impl Service {
             (AttemptState::Authorized, false) => self.capture(open).await,
             (AttemptState::Authorized, true) => self.void(open).await,
             (_, true) => self.cancel(open).await,
+            (AttemptState::Queued, false) => Ok(self.authorize_queued(open).await),
             (_, false) => self.poll_provider(open).await,
         };
         match command {
@@ -84,7 +84,7 @@ impl Service {
                 tracing::warn!(%event, %order, %attempt, code, "capture failed, the order is cancelled");
                 Some(SeatCommand::Payment(PaymentCommand::CaptureFailed { event, order, attempt, code }))
             }
-            ProviderStatus::Authorized { .. } | ProviderStatus::Processing | ProviderStatus::RequiresAction { .. } => None,
+            _ => None,
         })
     }
 
@@ -98,7 +98,7 @@ impl Service {
                 Some(SeatCommand::Payment(PaymentCommand::Voided { event, order, attempt }))
             }
             ProviderStatus::Captured { .. } => Some(SeatCommand::Captured { event, order, attempt }),
-            ProviderStatus::Authorized { .. } | ProviderStatus::Processing | ProviderStatus::RequiresAction { .. } => None,
+            _ => None,
         })
     }
 
@@ -108,6 +108,16 @@ impl Service {
         let has_ended = self.end_at_provider(origin, &open.attempt.reference, open.currency).await?;
         crash_point!("payment.after_cancel");
         Ok(has_ended.then_some(SeatCommand::Payment(PaymentCommand::Voided { event, order, attempt })))
+    }
+
+    /// Sends a queued attempt. `None` if it must wait on. If an earlier leader has sent it, the idempotency key returns that result.
+    async fn authorize_queued(&self, open: &OpenAttempt) -> Option<SeatCommand> {
+        let origin @ Origin { event, order, attempt } = origin_of(open);
+        match self.payments.provider.authorize(&self.charge_of(open).await).await {
+            Ok((ProviderStatus::RateLimited, _)) => None,
+            Ok(seen) => Some(self.command_for(origin, open.total, seen)),
+            Err(NoResponse) => Some(SeatCommand::PayUnknown { event, order, attempt }),
+        }
     }
 
     /// Asks the provider for the state of a live attempt. Creates the attempt there if the first request never arrived.
@@ -161,17 +171,23 @@ impl Service {
     pub(super) fn command_for(&self, origin: Origin, total: u64, (status, reference): ProviderAttempt) -> SeatCommand {
         let Origin { event, order, attempt } = origin;
         match status {
-            ProviderStatus::Authorized { amount } | ProviderStatus::Captured { amount, refunded: 0 } if amount == total => {
-                SeatCommand::Confirm { event, order, attempt, authorized: amount, reference }
+            ProviderStatus::RateLimited => SeatCommand::Payment(PaymentCommand::Queue { event, order, attempt }),
+            ProviderStatus::Authorized { amount, card } if amount == total => {
+                let card = card.map(|fingerprint| self.credentials.short_hash(fingerprint.as_bytes()));
+                SeatCommand::Confirm { event, order, attempt, authorized: amount, reference, card }
             }
-            ProviderStatus::Authorized { amount } | ProviderStatus::Captured { amount, .. } => {
+            // Staff have captured it, or a restore has lost the sale. The card's limit no longer decides.
+            ProviderStatus::Captured { amount, refunded: 0 } if amount == total => {
+                SeatCommand::Confirm { event, order, attempt, authorized: amount, reference, card: None }
+            }
+            ProviderStatus::Authorized { amount, .. } | ProviderStatus::Captured { amount, .. } => {
                 tracing::error!(%event, %order, %attempt, amount, total, "the provider reports another amount, cancelling");
                 SeatCommand::PayFail { event, order, attempt, code: failure::PROVIDER_ERROR.into() }
             }
             ProviderStatus::Declined { .. } | ProviderStatus::Cancelled => {
                 SeatCommand::PayFail { event, order, attempt, code: failure_of(status) }
             }
-            ProviderStatus::RequiresAction { url } => self.note(origin, reference, Some(clip(&url, PAYMENT_URL_BYTES_MAX))),
+            ProviderStatus::RequiresAction { url } => self.note(origin, reference, Some(url)),
             ProviderStatus::Processing => self.note(origin, reference, None),
         }
     }
@@ -191,13 +207,4 @@ fn failure_of(status: ProviderStatus) -> String {
         ProviderStatus::Declined { code } => code,
         _ => failure::CANCELLED.into(),
     }
-}
-
-/// The longest prefix of a text that fits into `bytes_max`.
-pub fn clip(text: &str, bytes_max: usize) -> String {
-    let mut end = text.len().min(bytes_max);
-    while !text.is_char_boundary(end) {
-        end -= 1;
-    }
-    text[..end].to_owned()
 }

@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::ids::{AttemptId, EventId, RefundId};
-use boxoffice_ledger::model::orders::{OpenAttempt, OpenRefund};
+use boxoffice_ledger::model::orders::{OpenAttempt, OpenRefund, RESPONSE_TIME};
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::AttemptState;
 use boxoffice_ledger::time::Steady;
@@ -21,12 +21,18 @@ use futures::{FutureExt, StreamExt};
 
 use super::provider_reports::REQUEST_OWNS_ATTEMPT_MS;
 use super::reconcile::StepOutcome;
+use crate::payments::pacer;
 use crate::service::Service;
 use crate::service::workers::{PAUSE, leads};
 
-/// Maximum number of concurrent steps per group for jobs that keep seats pinned. For the others, such as captures and refunds, the pacer of
-/// the payment provider sets the number.
-const URGENT_MAX: usize = 64;
+/// Maximum number of concurrent steps per group in each [`Lane`]. The pacer of the payment provider limits their rate.
+const RUNNING_MAX: [usize; 3] = [64, 512, 512];
+
+/// Maximum number of queued attempts that one pass starts.
+const QUEUED_PER_PASS: usize = 12;
+
+/// How long before it is given up the provider is asked about an attempt at a bank, in milliseconds. At most a quarter of the buyer's time.
+const LAST_CHECK_MS: u64 = 10_000;
 
 /// Maximum number of open attempts and refunds, of each kind, that one pass reads.
 const OPEN_MAX: usize = 4096;
@@ -71,6 +77,17 @@ struct Stage {
     must_cancel: bool,
 }
 
+/// Jobs of one lane do not wait for those of another.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Lane {
+    /// Attempts that keep seats pinned, and will soon be given up.
+    Urgent,
+    /// Attempts that wait for the provider's rate limit, in order.
+    Queued,
+    /// Captures, cancellations and refunds.
+    Background,
+}
+
 enum Job {
     Attempt(OpenAttempt),
     Refund(OpenRefund),
@@ -93,22 +110,24 @@ impl Job {
         }
     }
 
-    /// Whether seats stay pinned until the job is done.
-    fn is_urgent(&self) -> bool {
+    fn lane(&self) -> Lane {
         match self {
-            Self::Attempt(open) => open.attempt.is_live(),
-            Self::Refund(_) | Self::Backlog(_) => false,
+            Self::Attempt(open) if open.attempt.state == AttemptState::Queued => Lane::Queued,
+            Self::Attempt(open) if open.attempt.is_live() => Lane::Urgent,
+            _ => Lane::Background,
         }
     }
 
-    /// When the request that started the job stops handling it; `None` if it already has.
-    fn free_at(&self, now: Steady) -> Option<Instant> {
-        let begun = match self {
-            Self::Attempt(open) if open.attempt.state == AttemptState::Created => open.attempt.begun,
-            _ => return None,
+    /// How long the job is still left to its request, or to the buyer at their bank.
+    fn delay(&self, now: Steady) -> Duration {
+        let Self::Attempt(OpenAttempt { attempt, .. }) = self else { return Duration::ZERO };
+        let allowed_ms = attempt.deadline.since(attempt.begun).0;
+        let after_ms = match attempt.state {
+            AttemptState::Created => REQUEST_OWNS_ATTEMPT_MS,
+            AttemptState::RequiresAction => allowed_ms - LAST_CHECK_MS.min(allowed_ms / 4),
+            _ => 0,
         };
-        let left = REQUEST_OWNS_ATTEMPT_MS.checked_sub(now.since(begun).0)?;
-        Some(Instant::now() + Duration::from_millis(left))
+        Duration::from_millis(after_ms.saturating_sub(now.since(attempt.begun).0))
     }
 
     async fn step(self, service: &Service) -> StepOutcome {
@@ -124,20 +143,10 @@ impl Job {
 #[derive(Default)]
 struct Schedule {
     entries: BTreeMap<Key, Entry>,
-    running: Running,
-}
-
-/// Numbers of running steps. Neither kind takes the place of the other.
-#[derive(Clone, Copy, Default)]
-struct Running {
-    urgent: usize,
-    background: usize,
-}
-
-impl Running {
-    fn of(&mut self, is_urgent: bool) -> &mut usize {
-        if is_urgent { &mut self.urgent } else { &mut self.background }
-    }
+    /// Numbers of running steps, by [`Lane`].
+    running: [usize; 3],
+    /// No queued attempt starts before this time, because the last one found no room.
+    queue_resumes: Option<Instant>,
 }
 
 struct Entry {
@@ -147,22 +156,25 @@ struct Entry {
     last: StepOutcome,
     tries: u32,
     is_running: bool,
-    is_urgent: bool,
+    lane: Lane,
 }
 
 impl Schedule {
-    /// The jobs that are due and may run. Marks them as running. `background_max` limits those that are not urgent.
-    fn due(&mut self, jobs: Vec<Job>, background_max: usize, now: Instant, steady: Steady) -> Vec<Job> {
+    /// The jobs that are due and may run. Marks them as running.
+    fn due(&mut self, jobs: Vec<Job>, now: Instant, steady: Steady) -> Vec<Job> {
         let mut due = Vec::new();
         for job in jobs {
-            let (stage, free_at, is_urgent) = (job.stage(), job.free_at(steady), job.is_urgent());
-            let fresh = || Entry { stage, next: free_at.unwrap_or(now), last: StepOutcome::Moved, tries: 0, is_running: false, is_urgent };
+            let (stage, lane) = (job.stage(), job.lane());
+            let fresh = || Entry { stage, next: now + job.delay(steady), last: StepOutcome::Moved, tries: 0, is_running: false, lane };
             let entry = self.entries.entry(job.key()).or_insert_with(fresh);
             if entry.stage != stage && !entry.is_running {
                 *entry = fresh();
             }
-            let (running, most) = (self.running.of(is_urgent), if is_urgent { URGENT_MAX } else { background_max });
-            if !entry.is_running && entry.next <= now && *running < most {
+            if let Some(resumes) = self.queue_resumes.filter(|_| lane == Lane::Queued) {
+                entry.next = entry.next.max(resumes);
+            }
+            let running = &mut self.running[lane as usize];
+            if !entry.is_running && entry.next <= now && *running < RUNNING_MAX[lane as usize] {
                 entry.is_running = true;
                 *running += 1;
                 due.push(job);
@@ -181,9 +193,13 @@ impl Schedule {
     fn record_result(&mut self, key: Key, step: StepOutcome, now: Instant) {
         let Some(entry) = self.entries.get_mut(&key) else { return };
         entry.is_running = false;
-        *self.running.of(entry.is_urgent) -= 1;
+        self.running[entry.lane as usize] -= 1;
         if step == StepOutcome::Moved {
             self.entries.remove(&key);
+            return;
+        }
+        if entry.lane == Lane::Queued && step == StepOutcome::Waits {
+            self.queue_resumes = Some(now + pacer::PAUSE);
             return;
         }
         // Waiting for a buyer must not continue with the long pauses of a provider that was down before.
@@ -197,14 +213,13 @@ impl Schedule {
             StepOutcome::NoResponse => NO_RESPONSE_MAX.1,
             StepOutcome::Moved | StepOutcome::Waits => WAIT_MAX,
         };
-        let wait = (RETRY * 2_u32.pow(entry.tries.min(8) - 1)).min(most);
-        entry.next = now + wait;
+        let is_at_bank = step == StepOutcome::Waits && entry.stage.attempt == Some(AttemptState::RequiresAction);
+        entry.next = now + if is_at_bank { most } else { (RETRY * 2_u32.pow(entry.tries.min(8) - 1)).min(most) };
     }
 
     /// When the next job is due. Jobs that wait for others to complete are not included, because that starts a new pass anyway.
-    fn next(&self, background_max: usize) -> Option<Instant> {
-        let Running { urgent, background } = self.running;
-        let has_room = |entry: &Entry| if entry.is_urgent { urgent < URGENT_MAX } else { background < background_max };
+    fn next(&self) -> Option<Instant> {
+        let has_room = |entry: &Entry| self.running[entry.lane as usize] < RUNNING_MAX[entry.lane as usize];
         self.entries.values().filter(|entry| !entry.is_running && has_room(entry)).map(|entry| entry.next).min()
     }
 }
@@ -214,18 +229,17 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
     let mut running: FuturesUnordered<BoxFuture<'static, (Key, StepOutcome)>> = FuturesUnordered::new();
     let (mut polled_at, mut passes, mut has_moved) = (Instant::now(), 0_u64, false);
     loop {
-        let (is_full, now) = (schedule.running.urgent >= URGENT_MAX, Instant::now());
-        let background_max = service.payments.pacer.background_max();
-        let next = if has_moved { Some(now) } else { schedule.next(background_max) };
+        let now = Instant::now();
+        let next = if has_moved { Some(now) } else { schedule.next() };
         let pause = next.map_or(PAUSE, |next| next.saturating_duration_since(now).min(PAUSE));
         let waker = service.feed.wakers(group).map(|wakers| &wakers.attempts);
         let rung = async {
             tokio::time::sleep_until((polled_at + POLL_INTERVAL).into()).await;
             match waker {
-                Some(waker) if !is_full => {
+                Some(waker) => {
                     let _ = tokio::time::timeout_at((now + pause).into(), waker.notified()).await;
                 }
-                _ => tokio::time::sleep_until((now + pause).into()).await,
+                None => tokio::time::sleep_until((now + pause).into()).await,
             }
         };
         tokio::select! {
@@ -239,25 +253,31 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
         }
         (polled_at, has_moved) = (Instant::now(), false);
         if !leads(&service, group) {
-            schedule.entries.retain(|_, entry| entry.is_running);
+            // Steps may have a long wait for the rate limit ahead. The new leader repeats them.
+            (schedule, running) = Default::default();
             continue;
         }
         passes += 1;
-        let owed = if passes.is_multiple_of(WHOLE_EVERY) { OPEN_MAX } else { OWED_PER_PASS + schedule.running.background };
-        let jobs = service.replicas.events.get(&group).map(|replica| jobs(&replica.read(), owed)).unwrap_or_default();
-        if jobs.iter().filter(|job| !job.is_urgent()).count() < owed {
+        let ([_, queued, background], steady) = (schedule.running, service.steady(group));
+        let owed = if passes.is_multiple_of(WHOLE_EVERY) { OPEN_MAX } else { OWED_PER_PASS + background };
+        let jobs = service.replicas.events.get(&group).map(|replica| jobs(&replica.read(), steady, queued, owed)).unwrap_or_default();
+        if jobs.iter().filter(|job| job.lane() == Lane::Background).count() < owed {
             schedule.forget_others(&jobs);
         }
-        for job in schedule.due(jobs, background_max, Instant::now(), service.steady(group)) {
+        for job in schedule.due(jobs, Instant::now(), steady) {
+            // More may be queued behind it.
+            has_moved |= job.lane() == Lane::Queued;
             let (service, key) = (Arc::clone(&service), job.key());
             running.push(async move { (key, job.step(&service).await) }.boxed());
         }
     }
 }
 
-/// The open jobs of a group. `owed` limits those that keep no seats pinned.
-fn jobs(ledger: &SeatLedger, owed: usize) -> Vec<Job> {
-    let attempts = ledger.open_attempts(OPEN_MAX, owed).into_iter().map(Job::Attempt);
+/// The open jobs of a group, of which `queued` are running queued attempts. `owed` limits those that keep no seats pinned.
+fn jobs(ledger: &SeatLedger, now: Steady, queued: usize, owed: usize) -> Vec<Job> {
+    let urgent = ledger.attempts_ending_by(now.max(ledger.now().steady).plus(RESPONSE_TIME), OPEN_MAX);
+    let attempts = [urgent, ledger.queued_attempts(queued + QUEUED_PER_PASS), ledger.open_attempts(0, owed)];
+    let attempts = attempts.into_iter().flatten().map(Job::Attempt);
     let refunds = ledger.open_refunds(owed).into_iter().map(Job::Refund);
     attempts.chain(refunds).chain(ledger.refund_backlog().map(Job::Backlog)).collect()
 }
@@ -286,11 +306,11 @@ mod tests {
     const AT_MS: u64 = 1_790_000_000_000;
     const AT: Steady = Steady(AT_MS * 1000);
 
-    /// How many captures and refunds may run.
-    const BACKGROUND_MAX: usize = 24;
+    const URGENT_MAX: usize = RUNNING_MAX[0];
+    const BACKGROUND_MAX: usize = RUNNING_MAX[2];
 
     fn count(schedule: &mut Schedule, job: Job, now: Instant) -> usize {
-        schedule.due(vec![job], BACKGROUND_MAX, now, AT).len()
+        schedule.due(vec![job], now, AT).len()
     }
 
     #[test]
@@ -303,7 +323,7 @@ mod tests {
                 assert_eq!(count(&mut schedule, job(), now), 1);
                 assert_eq!(count(&mut schedule, job(), now), 0, "it runs already");
                 schedule.record_result(job().key(), step, now);
-                let next = schedule.next(BACKGROUND_MAX).unwrap();
+                let next = schedule.next().unwrap();
                 waits.push(next - now);
                 assert_eq!(count(&mut schedule, job(), now), 0, "it waits");
                 now = next;
@@ -324,12 +344,12 @@ mod tests {
         let (mut schedule, now) = (Schedule::default(), Instant::now());
         let job = || Job::Backlog(EventId(1));
         for _ in 0..20 {
-            schedule.due(vec![job()], BACKGROUND_MAX, now + Duration::from_secs(3600), AT);
+            schedule.due(vec![job()], now + Duration::from_secs(3600), AT);
             schedule.record_result(job().key(), StepOutcome::NoResponse, now);
         }
         assert_eq!(count(&mut schedule, job(), now + Duration::from_secs(3600)), 1);
         schedule.record_result(job().key(), StepOutcome::Waits, now);
-        assert_eq!(schedule.next(BACKGROUND_MAX), Some(now + RETRY));
+        assert_eq!(schedule.next(), Some(now + RETRY));
     }
 
     #[test]
@@ -345,27 +365,39 @@ mod tests {
     fn a_fresh_attempt_belongs_to_its_request() {
         let (mut schedule, now) = (Schedule::default(), Instant::now());
         assert_eq!(count(&mut schedule, attempt(1, AttemptState::Created, AT_MS), now), 0);
-        let free = schedule.next(BACKGROUND_MAX).unwrap() - now;
+        let free = schedule.next().unwrap() - now;
         assert!(free > Duration::from_secs(8) && free <= Duration::from_secs(11), "{free:?}");
         assert_eq!(count(&mut schedule, attempt(2, AttemptState::Created, AT_MS - REQUEST_OWNS_ATTEMPT_MS - 1), now), 1);
         assert_eq!(count(&mut schedule, attempt(3, AttemptState::Unknown, AT_MS), now), 1);
     }
 
     #[test]
+    fn a_buyer_at_the_bank_is_checked_once_before_the_end() {
+        let (mut schedule, now) = (Schedule::default(), Instant::now());
+        let Job::Attempt(mut open) = attempt(1, AttemptState::RequiresAction, AT_MS) else { unreachable!() };
+        open.attempt.deadline = Steady(AT.0 + 600_000_000);
+        let checks = (0..600).filter(|second| {
+            let now = now + Duration::from_secs(*second);
+            let is_due = count(&mut schedule, Job::Attempt(open.clone()), now) > 0;
+            is_due.then(|| schedule.record_result(Key::Attempt(AttemptId(1)), StepOutcome::Waits, now)).is_some()
+        });
+        assert_eq!(checks.collect::<Vec<_>>(), [590]);
+    }
+
+    #[test]
     fn captures_and_pinned_seats_do_not_wait_for_each_other() {
         let (mut schedule, now) = (Schedule::default(), Instant::now());
-        let captures = || (0..100).map(|number| attempt(number, AttemptState::Authorized, 0));
+        let captures = || (1000..2000).map(|number| attempt(number, AttemptState::Authorized, 0));
         let pinned = || (200..300).map(|number| attempt(number, AttemptState::Unknown, 0));
-        let first = schedule.due(captures().collect(), BACKGROUND_MAX, now, AT);
+        let first = schedule.due(captures().collect(), now, AT);
         assert_eq!(first.len(), BACKGROUND_MAX);
-        let second = schedule.due(captures().chain(pinned()).collect(), BACKGROUND_MAX, now, AT);
+        let second = schedule.due(captures().chain(pinned()).collect(), now, AT);
         assert_eq!(second.len(), URGENT_MAX);
-        assert!(second.iter().all(Job::is_urgent));
-        assert_eq!(schedule.next(BACKGROUND_MAX), None, "all others wait for these, not for time");
+        assert!(second.iter().all(|job| job.lane() == Lane::Urgent));
+        assert_eq!(schedule.next(), None, "all others wait for these, not for time");
         schedule.record_result(first[0].key(), StepOutcome::Moved, now);
-        assert_eq!(schedule.next(BACKGROUND_MAX), Some(now));
-        assert_eq!(schedule.due(captures().collect(), BACKGROUND_MAX, now, AT).len(), 1);
-        assert_eq!(schedule.due(captures().collect(), 2 * BACKGROUND_MAX, now, AT).len(), BACKGROUND_MAX, "the provider is quick");
+        assert_eq!(schedule.next(), Some(now));
+        assert_eq!(schedule.due(captures().collect(), now, AT).len(), 1);
     }
 
     #[test]
@@ -373,9 +405,9 @@ mod tests {
         let (mut schedule, now) = (Schedule::default(), Instant::now());
         let jobs = |range: std::ops::Range<u128>| range.map(|number| attempt(number, AttemptState::Unknown, 0)).collect::<Vec<_>>();
         let all = URGENT_MAX as u128 + 5;
-        assert_eq!(schedule.due(jobs(0..all), BACKGROUND_MAX, now, AT).len(), URGENT_MAX);
+        assert_eq!(schedule.due(jobs(0..all), now, AT).len(), URGENT_MAX);
         (0..5).for_each(|number| schedule.record_result(Key::Attempt(AttemptId(number)), StepOutcome::Moved, now));
-        assert_eq!(schedule.due(jobs(5..all), BACKGROUND_MAX, now, AT).len(), 5);
+        assert_eq!(schedule.due(jobs(5..all), now, AT).len(), 5);
         (5..all).for_each(|number| schedule.record_result(Key::Attempt(AttemptId(number)), StepOutcome::Waits, now));
         schedule.forget_others(&jobs(8..9));
         assert_eq!(schedule.entries.keys().collect::<Vec<_>>(), [&Key::Attempt(AttemptId(8))]);

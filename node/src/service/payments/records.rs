@@ -14,9 +14,8 @@ use boxoffice_api::backend::{
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
-use boxoffice_ledger::accounts::{Notice, NoticeKind};
 use boxoffice_ledger::catalog::CatalogLedger;
-use boxoffice_ledger::command::{CatalogCommand, Role};
+use boxoffice_ledger::command::{AccountCommand, CatalogCommand, Role};
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
 use boxoffice_ledger::model::orders::{Order, order_of};
 use boxoffice_ledger::model::tickets::TicketState;
@@ -28,7 +27,7 @@ use futures::future::join_all;
 use crate::new_id;
 use crate::process::blocking::blocking;
 use crate::service::catalog::events::check_role;
-use crate::service::shards::{by_group, mail_result};
+use crate::service::shards::by_group;
 use crate::service::{Service, audited, refused, with_half_the_time};
 use matcher::Matcher;
 
@@ -108,7 +107,7 @@ impl Records for Service {
         Ok(views.into_iter().map(|view| self.with_code(view)).filter(|view| view.code.is_some()).collect())
     }
 
-    /// The e-mail is sent before the entry is written, so that a retry sends it if that failed.
+    /// The e-mail is queued before the audit entry is written, so that a retry queues it if that failed.
     async fn resend_order(&self, write: WriteContext, order: OrderId) -> BackendResult<Written<()>> {
         let cx = Context { freshness: Freshness::Linearizable, ..write.cx };
         let found = self.find_order(cx, order, None).await?.ok_or(Failure::NotFound("order"))?.value;
@@ -121,10 +120,7 @@ impl Records for Service {
             return Err(wrong("the order has no valid ticket"));
         }
         if self.replicas.catalog.read().first_reply(write.request).is_none() {
-            let notice = Notice { user, event: Some(found.event), news: NoticeKind::Ordered(order), to: None };
-            let sent = mail_result(self.ask_user(cx, user).send_notice(notice).await);
-            // Without an e-mail, the order is still on its way to the buyer's group.
-            sent.ok().filter(|is_sent| *is_sent).ok_or(Failure::NotReady("the e-mail could not be sent".into()))?;
+            self.write_account(cx, user, &AccountCommand::MailTickets { user, order: Some(order) }).await?;
         }
         self.audit_export(write, found.event, &format!("mailed {order} again")).await
     }

@@ -183,7 +183,7 @@ impl Service {
         match self.payments.provider.cancel(reference).await? {
             ProviderStatus::Declined { .. } | ProviderStatus::Cancelled => Ok(true),
             ProviderStatus::Captured { amount, .. } => self.refund_unsold(origin, reference, Money { amount, currency }).await,
-            ProviderStatus::Authorized { .. } | ProviderStatus::Processing | ProviderStatus::RequiresAction { .. } => Ok(false),
+            _ => Ok(false),
         }
     }
 

@@ -32,7 +32,7 @@ use super::Service;
 use super::cluster::readiness::of_replica;
 pub use of_events::Figures;
 pub use of_groups::{GroupMembers, RemoteHistory, blocking_messages};
-pub use of_users::{TokenState, mail_result};
+pub use of_users::TokenState;
 use wire::Streamed;
 
 /// A holder whose replica is older lets the caller try the others first, in milliseconds.
@@ -94,6 +94,11 @@ impl Service {
     /// Starts a query to one holder, about something that is not replicated.
     pub fn ask_node(&self, cx: Context, group: GroupId, node: NodeId) -> Ask<'_> {
         Ask { service: self, cx, group, node: Some(node) }
+    }
+
+    /// Starts a query to the leader of a group if this node knows it, and else to any holder.
+    pub fn ask_leader(&self, cx: Context, group: GroupId) -> Ask<'_> {
+        Ask { service: self, cx, group, node: self.groups.get(&group).and_then(|group| group.leader()) }
     }
 
     /// Starts a query to the group of an event.

@@ -24,6 +24,7 @@ use super::of_groups::messages;
 use super::wire::Streamed;
 use crate::archive::Unreadable;
 use crate::cluster::inspect::check::{self, Compared};
+use crate::payments::Origin;
 use crate::service::archive::reads::unreadable;
 use crate::service::payments::reconcile::StepOutcome;
 use crate::service::read_at;
@@ -288,6 +289,21 @@ impl Local<'_> {
             Some(open) => self.done(self.service.reconcile(&open).await),
             None => self.done(StepOutcome::Moved),
         }
+    }
+
+    pub(super) async fn check_bank(
+        self,
+        event: EventId,
+        order: OrderId,
+        attempt: AttemptId,
+        is_reported: bool,
+    ) -> BackendResult<Read<StepOutcome>> {
+        self.position().await?;
+        self.done(self.service.check_bank_here(self.cx, Origin { event, order, attempt }, is_reported).await)
+    }
+
+    pub(super) async fn live_attempt_exists(self) -> BackendResult<Read<bool>> {
+        self.seats(|ledger| !ledger.open_attempts(1, 0).is_empty()).await
     }
 
     pub(super) async fn reconcile_all(self) -> BackendResult<Read<Option<u64>>> {

@@ -148,6 +148,10 @@ impl Local<'_> {
         self.done(self.service.media.library().list().await)
     }
 
+    pub(super) async fn reserve_provider_call(self, endpoint: String, ahead: Duration) -> BackendResult<Read<Option<Duration>>> {
+        self.done(self.service.payments.pacer().reserve(&endpoint, ahead))
+    }
+
     pub(super) async fn missing_copies(self, images: Vec<MediaHash>) -> BackendResult<Read<Vec<String>>> {
         self.position().await?;
         self.done(Box::pin(self.service.missing_copies(self.cx, self.group, images)).await?)

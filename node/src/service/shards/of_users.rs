@@ -1,7 +1,7 @@
 //! The answers to the queries for user groups.
 
 use boxoffice_api::backend::{BackendResult, Failure, Read};
-use boxoffice_ledger::accounts::{Account, AccountLedger, ClusterIdentity, Notice, Pointer};
+use boxoffice_ledger::accounts::{Account, AccountLedger, ClusterIdentity, Pointer};
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::{EventId, OrderId, Request, SessionId, UserId};
 use boxoffice_ledger::model::tickets::TicketRecord;
@@ -10,7 +10,6 @@ use minicbor::{Decode, Encode};
 
 use super::Local;
 use crate::cluster::inspect::check::{self, Compared, Expected};
-use crate::mail::{Refusal, SendError, templates};
 use crate::process::blocking::blocking;
 
 /// Accounts that are read at a time. Their group cannot apply entries meanwhile.
@@ -18,17 +17,6 @@ const PEOPLE_BATCH: usize = 1_024;
 
 /// An account, if it exists, and the times of its group's last entry.
 pub type AccountState = (Option<Account>, Now);
-
-/// What the mail server has said, and whether it has refused only this e-mail.
-pub type MailError = (String, Option<Refusal>);
-
-/// The result of a query that sends an e-mail.
-pub fn mail_result(answer: BackendResult<Read<Result<bool, MailError>>>) -> Result<bool, SendError> {
-    answer?.value.map_err(|(why, refusal)| match refusal {
-        Some(refusal) => SendError::Refused(why, refusal),
-        None => SendError::Unavailable(why),
-    })
-}
 
 /// What a replica knows about an access token and its account.
 #[derive(Encode, Decode)]
@@ -146,25 +134,6 @@ impl Local<'_> {
 
     pub(super) async fn event_of_order(self, user: UserId, order: OrderId) -> BackendResult<Read<Option<EventId>>> {
         self.accounts(|ledger| ledger.order(user, order).map(|order| order.event)).await
-    }
-
-    pub(super) async fn send_notice(self, notice: Notice) -> BackendResult<Read<Result<bool, MailError>>> {
-        self.position().await?;
-        self.mailed(self.service.send_notice(self.group, &notice).await)
-    }
-
-    pub(super) async fn mail_guest(self, guest: Account) -> BackendResult<Read<Result<bool, MailError>>> {
-        let message = self.service.guest_email(self.cx, &guest, templates::ASKED, 0).await?;
-        self.mailed(self.service.mail.send(message).await.map(|()| true))
-    }
-
-    fn mailed(self, sent: Result<bool, SendError>) -> BackendResult<Read<Result<bool, MailError>>> {
-        self.done(match sent {
-            Ok(is_sent) => Ok(is_sent),
-            Err(SendError::Unavailable(why)) => Err((why, None)),
-            Err(SendError::Refused(why, refusal)) => Err((why, Some(refusal))),
-            Err(SendError::Unwritten(failure)) => return Err(failure),
-        })
     }
 
     pub(super) async fn check_delivered(self, records: Vec<Expected>) -> BackendResult<Read<Compared>> {

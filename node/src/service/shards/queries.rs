@@ -1,9 +1,11 @@
 //! Everything that a node can ask of a group. Each line becomes a method of [`Ask`], which the method of [`Local`] with the same name
 //! answers, on this node or on a holder.
 
+use std::time::Duration;
+
 use boxoffice_api::backend::{BackendResult, Read};
 use boxoffice_cluster_config::ids::GroupId;
-use boxoffice_ledger::accounts::{Account, ClusterIdentity, Notice, Pointer};
+use boxoffice_ledger::accounts::{Account, ClusterIdentity, Pointer};
 use boxoffice_ledger::command::Delivery;
 use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, MediaHash, OrderId, PlanHash, RefundId, Request, SessionId, TicketId, UserId};
 use boxoffice_ledger::level::Level;
@@ -21,7 +23,7 @@ use minicbor::bytes::ByteVec;
 
 use super::of_events::{Activity, ArchiveCounts, Figures, MapState, SaleFacts};
 use super::of_groups::{GroupMembers, SnapshotHead};
-use super::of_users::{AccountState, Contact, MailError, TokenState};
+use super::of_users::{AccountState, Contact, TokenState};
 use super::wire::{self, Streamed};
 use super::{Ask, Local, WireHeaders, WireResponse};
 use crate::changes::journal::JournalRows;
@@ -94,6 +96,8 @@ queries! {
     15 fn missing_copies(images: Vec<MediaHash>) -> Read<Vec<String>>;
     /// The images that this holder stores.
     16 fn images() -> Read<Vec<MediaHash>>;
+    /// See [`Pacer::reserve`](crate::payments::pacer::Pacer::reserve).
+    17 fn reserve_provider_call(endpoint: String, ahead: Duration) -> Read<Option<Duration>>;
 
     20 fn token_state(user: UserId, version: u32, session: Option<SessionId>) -> Read<TokenState>;
     21 fn account(user: UserId) -> Read<AccountState>;
@@ -116,10 +120,6 @@ queries! {
     31 fn orders_of(user: UserId) -> Read<Vec<(EventId, OrderId)>>;
     /// The event of an order that this account has bought.
     32 fn event_of_order(user: UserId, order: OrderId) -> Read<Option<EventId>>;
-    /// Sends the e-mail for a notice. Returns whether there was one.
-    33 [once] fn send_notice(notice: Notice) -> Read<Result<bool, MailError>>;
-    /// Mails a guest the link to their tickets.
-    34 [once] fn mail_guest(guest: Account) -> Read<Result<bool, MailError>>;
     /// Checks that the accounts see these records.
     35 fn check_delivered(records: Vec<Expected>) -> Read<Compared>;
     /// Whether a request repeats an earlier one, with the same content.
@@ -184,4 +184,8 @@ queries! {
     70 fn check_issued(records: Vec<Delivery>) -> Read<Compared>;
     /// Checks that these events exist.
     71 fn check_provisioned(events: Vec<EventId>) -> Read<Compared>;
+    /// Asks the provider about an attempt, if it waits at a bank.
+    72 fn check_bank(event: EventId, order: OrderId, attempt: AttemptId, is_reported: bool) -> Read<StepOutcome>;
+    /// Whether any payment keeps seats pinned.
+    73 fn live_attempt_exists() -> Read<bool>;
 }

@@ -20,7 +20,7 @@ use crate::service::catalog::venues::page_of;
 use crate::service::shards::by_group;
 use crate::service::{Service, some, with_half_the_time};
 use crate::tickets::pass::Pass;
-use crate::tickets::{Printed, pdf, svg};
+use crate::tickets::{Printed, Symbol, pdf, svg};
 
 #[async_trait]
 impl Tickets for Service {
@@ -94,7 +94,8 @@ impl Tickets for Service {
         }
         let plan = self.layout(cx, event.event.plan).await?;
         let drawn = tokio::task::spawn_blocking(move || {
-            let printed = Printed { ticket: &view.ticket, event: &event.event, venue: &event.venue, plan: &plan, code: &code };
+            let printed =
+                Printed { ticket: &view.ticket, event: &event.event, venue: &event.venue, plan: &plan, symbol: &Symbol::of(&code)? };
             match drawing {
                 TicketFormat::Svg => svg::draw(&printed).map(String::into_bytes),
                 TicketFormat::Pdf => pdf::draw(&printed),

@@ -39,10 +39,6 @@ impl PaymentProvider for PlantedProvider {
         self.0.stores_email()
     }
 
-    async fn card(&self, method: &str) -> Result<Option<String>, NoResponse> {
-        self.0.card(method).await
-    }
-
     async fn authorize(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse> {
         let mut charge = charge.clone();
         if has("double-charge") {

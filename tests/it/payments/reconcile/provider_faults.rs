@@ -132,3 +132,20 @@ async fn money_that_moves_at_the_provider_reaches_the_tickets_without_webhooks()
         (&json!(8 * PRICE), &json!(6 * PRICE), &json!(2 * PRICE))
     );
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn payments_wait_for_the_rate_limit_through_a_restart_unless_they_are_released() {
+    let shop = Shop::open().await;
+    shop.control("faults", json!({"too_many": 1.0})).await;
+    let (kept, released) = (shop.hold(0).await, shop.hold(1).await);
+    for hold in [&kept, &released] {
+        let _ = shop.try_pay(hold, "pm_test_ok", &new_key()).await.expect("a response").expect(202);
+        shop.see_hold("the queue", hold, |hold| hold["payment"] == "queued").await;
+    }
+    assert_eq!(shop.buyer.delete(&format!("/event/{}/hold/{released}", shop.event)).await.status, 204);
+    shop.cluster.kill(1);
+    shop.control("faults", json!({})).await;
+    shop.cluster.spawn(1).expect("the node starts");
+    shop.captured(shop.see_hold("the sale", &kept, |hold| hold["state"] == "converted").await["order"].as_str().expect("an id")).await;
+    assert_eq!(shop.cluster.provider().ledger().await.iter().filter(|line| line["captured"] != 0).count(), 1);
+}

@@ -1,6 +1,7 @@
 // The checkout of one event: hold, pay, release. Needs neither the DOM nor the seating plan. Calls `changed` after each change.
 
 import { ApiError, newKey } from "../api.js";
+import { hasText } from "../texts.js";
 
 /** @import { Schema } from "../../types.js" */
 /**
@@ -222,8 +223,13 @@ export class Checkout {
     return this.phase === "held" || this.bankPage() !== null;
   }
 
+  /** Whether the payment waits for its turn, because more people pay than the provider accepts. The hold can still be released. */
+  isQueued() {
+    return this.phase === "pending" && this.hold?.payment === "queued";
+  }
+
   async release() {
-    if (!this.hold || !this.mayAct()) return;
+    if (!this.hold || !(this.mayAct() || this.isQueued())) return;
     try {
       await this.api.request("DELETE", `/event/${this.event.id}/hold/${this.hold.id}`, { key: newKey() });
     } catch (error) {
@@ -328,7 +334,8 @@ export class Checkout {
     this.keep(hold);
     if (hold.state === "paying") return void this.wait();
     const failed = this.phase === "pending" || hold.decline_code || hold.error_code;
-    this.enter("held", failed ? { id: hold.error_code ? "pay-unavailable" : "pay-failed" } : this.notice);
+    const reason = [`error-payment_declined-${hold.decline_code}`, `error-${hold.decline_code}`].find(hasText) ?? "pay-failed";
+    this.enter("held", failed ? { id: hold.error_code ? "pay-unavailable" : reason } : this.notice);
   }
 
   /** Called while the countdown is at zero. Asks the server first, because a payment with a lost response may have succeeded. */

@@ -1,6 +1,7 @@
 // The ways to pay, by payment provider: Stripe's form, or the sandbox's test cards.
 
 import { CardForm } from "../stripe.js";
+import { session } from "../../shared/shop.js";
 import { language, t } from "../../shared/texts.js";
 import { Failure } from "../../shared/ui.js";
 import { html, useEffect, useLayoutEffect, useRef, useState } from "../../vendor/preact.js";
@@ -51,7 +52,7 @@ export function StripeCard({ publishableKey, total, onReady }) {
 
 /** @param {CardForm} form @param {boolean} isRetry */
 async function tokenOf(form, isRetry) {
-  const result = await form.token(isRetry);
+  const result = await form.token(isRetry, session.user?.email);
   if ("token" in result) return result.token;
   const { type, message } = result.error;
   if (type === "validation_error") return "";

@@ -169,6 +169,7 @@ c-attempt-unknown = Zahlung wird geprüft
 c-attempt-authorized = Zahlung genehmigt
 c-attempt-captured = Zahlung eingegangen
 c-attempt-failed = Zahlung abgelehnt
+c-attempt-queued = In der Warteschlange
 c-attempt-requires_action = Warten auf die Bank
 c-attempt-voided = Zahlung zurückgenommen
 c-attempt-capture_failed = Zahlung nicht eingezogen

@@ -168,6 +168,7 @@ c-attempt-unknown = Payment being checked
 c-attempt-authorized = Payment approved
 c-attempt-captured = Payment received
 c-attempt-failed = Payment declined
+c-attempt-queued = Waiting for its turn
 c-attempt-requires_action = Waiting for the bank
 c-attempt-voided = Payment withdrawn
 c-attempt-capture_failed = Payment not collected

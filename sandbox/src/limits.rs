@@ -1,0 +1,33 @@
+//! Stripe's rate limits and latencies. The limits hold for every period of one second, without room for bursts.
+
+use std::collections::VecDeque;
+use std::time::{Duration, Instant};
+
+use boxoffice_node::new_id;
+use boxoffice_node::payments::stripe::endpoint;
+
+use super::call::Call;
+
+const ACCOUNT_MAX: usize = 100;
+const ENDPOINT_MAX: usize = 25;
+
+/// The endpoints of the requests that were accepted in the last second.
+#[derive(Default)]
+pub struct Limiter(VecDeque<(Instant, String)>);
+
+impl Limiter {
+    /// Counts a request, unless it is beyond a limit.
+    pub fn admit(&mut self, call: &Call) -> bool {
+        self.0.retain(|(at, _)| at.elapsed() < Duration::from_secs(1));
+        let name = endpoint(&call.method, &call.path);
+        let same = self.0.iter().filter(|(_, other)| *other == name).count();
+        let has_room = self.0.len() < ACCOUNT_MAX && same < ENDPOINT_MAX;
+        self.0.extend(has_room.then(|| (Instant::now(), name)));
+        has_room
+    }
+}
+
+/// A random time from 300 to 1,500 ms.
+pub fn latency() -> Duration {
+    Duration::from_millis(300 + new_id::entropy() as u64 % 1_201)
+}
