@@ -84,8 +84,12 @@ impl House {
         let _ = shop::hold(&copy.client(1, Role::Customer), &self.event, &[7]).await.problem(503, "restoring");
         let admin = copy.client(1, Role::Admin);
         let _ = admin.post(&format!("/event/{}/cancel", self.event), &json!({"reason": "a drill"})).await.expect(200);
-        let has_tried = async || copy.log(1).contains("the cluster is on standby after a restore").then_some(());
-        shop::eventually("an attempt to mail the refund", TIMEOUT, has_tried).await;
+        let is_held_back = async || {
+            let metrics = admin.get("/metrics").await.text;
+            let age_s = metrics.lines().find_map(|line| line.strip_prefix("boxoffice_email_unsent_age_seconds{queue=\"bulk\"} "))?;
+            (age_s.parse::<f64>().ok()? > 2.0).then_some(())
+        };
+        shop::eventually("the e-mail about the refund to be overdue", TIMEOUT, is_held_back).await;
         for command in [&["cluster", "status"][..], &["doctor"]] {
             assert!(String::from_utf8_lossy(&copy.command(command).stdout).contains("backup activate"), "{command:?}");
         }

@@ -64,16 +64,15 @@ async fn only_buyers_who_hold_seats_cause_requests_to_the_payment_provider() {
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &terms).await;
     let (ada, eve) = (cluster.client(1, Role::Customer), cluster.client(1, Role::Customer));
     let hold = shop::id(&shop::hold(&ada, &event, &[0]).await.expect(201));
-    // The node logs each request that the provider does not respond to.
-    cluster.provider().kill();
-    let pay = async |buyer: &Client, method: &str| {
-        buyer.post(&format!("/event/{event}/hold/{hold}/pay"), &json!({"payment_method": method})).await
+    let calls = async || {
+        let counts = cluster.provider().client().get("/sandbox/counts").await.expect(200);
+        counts["requests"].as_u64().expect("a count") - counts["event_lists"].as_u64().expect("a count")
     };
-    let _ = pay(&eve, "pm_of_eve").await.problem(404, "not_found");
-    assert_eq!(pay(&ada, "pm_of_ada").await.status, 202);
-    let logged = async || Some(cluster.log(1)).filter(|log| log.contains("pm_of_ada"));
-    let log = shop::eventually("the request in the log", boxoffice_tests::http::TIMEOUT, logged).await;
-    assert!(!log.contains("pm_of_eve"), "{log}");
+    let before = calls().await;
+    let _ = shop::pay(&eve, &event, &hold).await.problem(404, "not_found");
+    assert_eq!(calls().await, before);
+    let _ = shop::pay(&ada, &event, &hold).await.expect(200);
+    assert!(calls().await > before);
 }
 
 /// 9 and 10: other people's holds are not visible, and a hold that has ended cannot be paid.
