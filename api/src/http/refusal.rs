@@ -44,7 +44,7 @@ pub fn from_failure(failure: Failure, price_list: Option<&PriceList>) -> HttpPro
             problem
         }
         Failure::Declined { code, .. } => {
-            HttpProblem::new(Code::PaymentDeclined, format!("The provider declined the payment: {code}.")).with("decline_code", code.into())
+            HttpProblem::new(Code::PaymentDeclined, format!("The payment was not completed: {code}.")).with("decline_code", code.into())
         }
         Failure::NotFound(what) => HttpProblem::not_found(what),
         Failure::EmailUnconfirmed => HttpProblem::new(Code::EmailUnconfirmed, "Confirm your e-mail address first."),

@@ -136,7 +136,8 @@ async fn measure(args: &PurchaseArgs, config: &Path, mail: &MailServer) -> anyho
     }
     let arrivals = arrivals(mail, orders.len()).await;
     let cents = settle(&mut provider, &sale.event, orders.len() as u64 * 2 * PRICE).await?;
-    let (after, calls, took) = (Sample::take(&mut nodes).await?, provider.get("/sandbox/counts").await?, begun.elapsed());
+    // A node may have been killed on purpose.
+    let (after, calls, took) = (Sample::take(&mut nodes).await.ok(), provider.get("/sandbox/counts").await?, begun.elapsed());
     provider.post("/sandbox/faults", &json!({})).await?;
 
     let delays: Vec<_> = orders.iter().filter_map(|(buyer, _, sold_at)| Some(*arrivals.get(&sale.email(*buyer))? - *sold_at)).collect();
@@ -150,8 +151,8 @@ async fn measure(args: &PurchaseArgs, config: &Path, mail: &MailServer) -> anyho
         "orders": orders.len(),
         "orders_per_second": rate(orders.len(), took),
         "orders_per_second_until_paid": rate(orders.len(), selling),
-        "cpu_ms_per_order": per_order((after.cpu_seconds() - before.cpu_seconds()).max(0.0) * 1e3),
-        "log_entries_per_order": per_order(after.entries() - before.entries()),
+        "cpu_ms_per_order": after.as_ref().map(|after| per_order((after.cpu_seconds() - before.cpu_seconds()).max(0.0) * 1e3)),
+        "log_entries_per_order": after.map(|after| per_order(after.entries() - before.entries())),
         "provider_calls_per_order": per_order(count("requests") - count("event_lists")),
         "provider_event_lists": count("event_lists") as u64,
         "provider_429s": count("rate_limited") as u64,
@@ -176,7 +177,7 @@ async fn mail_codes(count: u32, sale: &Sale, staff: &mut Client, mail: &MailServ
     Ok(rate(arrivals(mail, count as usize).await.len(), begun.elapsed()))
 }
 
-/// Waits for e-mails to so many addresses. Returns when the first one to each has arrived.
+/// Waits until `count` addresses have received an e-mail, and returns the first arrival time for each.
 async fn arrivals(mail: &MailServer, count: usize) -> BTreeMap<String, Instant> {
     let (mut arrivals, mut last) = (BTreeMap::new(), Instant::now());
     while arrivals.len() < count && last.elapsed() < STALLED {

@@ -19,7 +19,7 @@ pub fn check(config: &Config, nodes: u32, events: Option<&Value>) -> Vec<Finding
     let free = |event: &&Value| event["sale"]["available"].as_u64().unwrap_or(0);
     let finding = |check, event: Option<&Value>, rate: f64, what: String, advice| {
         let minutes = (event.as_ref().map_or(0, free) / SEATS_PER_ORDER) as f64 / rate / 60.0;
-        let sale = event.map(|event| format!(": {minutes:.0} minutes for the {} free seats of {}", free(&event), event["name"]));
+        let sale = event.map(|event| format!(": {minutes:.1} minutes for the {} free seats of {}", free(&event), event["name"]));
         Finding::new(Verdict::above(minutes, WARN_MIN, f64::INFINITY), check, "the cluster", what + &sale.unwrap_or_default(), advice)
     };
     let payments = config.payment.rate_limits().orders_per_second().map(|rate| {
@@ -28,7 +28,7 @@ pub fn check(config: &Config, nodes: u32, events: Option<&Value>) -> Vec<Finding
             "payment rate",
             event,
             rate,
-            format!("{rate:.0} orders a second"),
+            format!("{rate:.1} orders a second"),
             "ask the provider for higher limits, six weeks before the sale",
         )
     });
@@ -39,7 +39,7 @@ pub fn check(config: &Config, nodes: u32, events: Option<&Value>) -> Vec<Finding
         let (groups, nodes) = (f64::from(config.groups.users), f64::from(nodes.max(1)));
         let (codes_min, rate) = (100_000.0 / (of_node * nodes) / 60.0, of_node * groups / (groups / nodes).ceil());
         let what = format!(
-            "at 250 ms for each e-mail, 100,000 queue codes take {codes_min:.0} minutes; {rate:.0} orders a second get their tickets"
+            "at 250 ms for each e-mail, 100,000 queue codes take {codes_min:.0} minutes; {rate:.1} orders a second get their tickets"
         );
         finding("mail rate", events.iter().max_by_key(free), rate, what, "raise mail.connections and mail.emails_per_minute")
     });
@@ -59,10 +59,14 @@ mod tests {
         let found = check(&config, 3, Some(&events));
         assert_eq!(
             (found[0].verdict, &*found[0].detail),
-            (Verdict::Warn, "25 orders a second: 31 minutes for the 94000 free seats of \"Large\"")
+            (Verdict::Warn, "25.0 orders a second: 31.3 minutes for the 94000 free seats of \"Large\"")
         );
-        assert!(found[1].detail.contains("codes take 7 minutes; 160 orders a second get their tickets: 5 minutes"), "{}", found[1].detail);
+        assert!(
+            found[1].detail.contains("codes take 7 minutes; 160.0 orders a second get their tickets: 4.9 minutes"),
+            "{}",
+            found[1].detail
+        );
         config.payment.endpoint_requests_per_second = Some(100);
-        assert!(check(&config, 3, Some(&events))[0].detail.starts_with("33 orders a second"));
+        assert!(check(&config, 3, Some(&events))[0].detail.starts_with("33.3 orders a second"));
     }
 }

@@ -44,7 +44,7 @@ impl EventSale {
         self.terms.per_user_limit.saturating_mul(BUYERS)
     }
 
-    /// Whether so many more tickets would take a card beyond its limit.
+    /// Whether `count` more tickets would put the card over its limit.
     pub(crate) fn exceeds_card_limit(&self, card: u64, count: u32) -> bool {
         self.card_limit() > 0 && self.cards.get(&card).copied().unwrap_or(0).saturating_add(count) > self.card_limit()
     }
