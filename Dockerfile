@@ -15,8 +15,9 @@ FROM debian:bookworm-slim
 # hadolint ignore=DL3008
 RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates curl && rm -rf /var/lib/apt/lists/* \
     && useradd --uid 10001 --user-group --no-create-home --home-dir /var/lib/boxoffice --shell /usr/sbin/nologin boxoffice \
-    && install -d -o 10001 -g 10001 -m 700 /var/lib/boxoffice /mnt/backups
+    && mkdir -p /usr/share/doc/boxoffice && install -d -o 10001 -g 10001 -m 700 /var/lib/boxoffice /mnt/backups
 COPY --from=binary --chmod=755 /boxoffice /usr/local/bin/boxoffice
+COPY --chmod=644 LICENSE NOTICES.txt /usr/share/doc/boxoffice/
 USER 10001:10001
 ENV BOXOFFICE_CONFIG=/etc/boxoffice/node.toml
 ENV BOXOFFICE_PROBES=0.0.0.0:7490

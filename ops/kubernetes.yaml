@@ -139,3 +139,27 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels: {app.kubernetes.io/name: boxoffice}
+---
+# Any address in `limits.proxies` may name any client, so other pods must not reach the nodes. The kubelet's probes always pass.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: boxoffice
+spec:
+  podSelector:
+    matchLabels: {app.kubernetes.io/name: boxoffice}
+  policyTypes: [Ingress]
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels: {app.kubernetes.io/name: boxoffice}
+    # Name the namespace of your ingress controller. One on the host's network needs an ipBlock instead.
+    - from:
+        - namespaceSelector:
+            matchLabels: {kubernetes.io/metadata.name: ingress}
+      ports: [{port: 7480}]
+    # Name the namespace of your Prometheus.
+    - from:
+        - namespaceSelector:
+            matchLabels: {kubernetes.io/metadata.name: monitoring}
+      ports: [{port: 7490}]

@@ -8,6 +8,7 @@ permissions:
   contents: read
 
 jobs:
+  # For a tag, this is `.ci/run --all`, in which a skipped test fails.
   check:
     uses: ./.github/workflows/ci.yml
 
@@ -29,14 +30,45 @@ jobs:
         run: grep -qx "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
       - run: rustup component add llvm-tools
       - run: scripts/release
-      - run: tar -czf "boxoffice-$GITHUB_REF_NAME-linux-${{ matrix.arch }}.tar.gz" LICENSE docs ops -C target/dist boxoffice
+      - run: tar -czf "boxoffice-$GITHUB_REF_NAME-linux-${{ matrix.arch }}.tar.gz" LICENSE NOTICES.txt docs ops -C target/dist boxoffice
+      - run: apt-get update && apt-get install -y --no-install-recommends jq
+      - run: scripts/try-archive boxoffice-*.tar.gz
       - uses: actions/upload-artifact@v4
         with:
           name: ${{ matrix.arch }}
           path: boxoffice-*.tar.gz
 
+  upgrade:
+    needs: binary
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/download-artifact@v5
+        with:
+          name: amd64
+          path: ${{ runner.temp }}/new
+      - run: rustup default 1.95
+      - name: Roll from the previous release to this one during a sale
+        shell: bash
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          # The highest version below this one. With a tilde, a release candidate sorts before its final version.
+          previous=$({ echo "$GITHUB_REF_NAME"; gh release list --exclude-drafts --limit 1000 --json tagName --jq '.[].tagName'; } |
+            tr - '~' | sort -uV | tr '~' - | awk -v this="$GITHUB_REF_NAME" '$0 == this { print last } { last = $0 }')
+          if [ -z "$previous" ]; then
+            echo "::notice::This is the first release, so there is nothing to upgrade from."
+            exit 0
+          fi
+          gh release download "$previous" --pattern '*-linux-amd64.tar.gz' --dir "$RUNNER_TEMP/old"
+          for dir in "$RUNNER_TEMP"/{old,new}; do tar -xzf "$dir"/*.tar.gz -C "$dir" boxoffice; done
+          export UPGRADE_FROM=$RUNNER_TEMP/old/boxoffice BOXOFFICE_BIN=$RUNNER_TEMP/new/boxoffice
+          cargo test --locked --workspace --test it an_earlier_binary_is_replaced -- --ignored | tee "$RUNNER_TEMP/result"
+          grep -q ' 1 passed' "$RUNNER_TEMP/result"
+
   publish:
-    needs: [check, binary]
+    needs: [check, binary, upgrade]
     runs-on: ubuntu-24.04
     permissions:
       contents: write
@@ -68,4 +100,5 @@ jobs:
           GH_TOKEN: ${{ github.token }}
         run: |
           (cd dist && sha256sum boxoffice-* >SHA256SUMS)
-          gh release create "$GITHUB_REF_NAME" dist/* --verify-tag --notes "See CHANGELOG.md."
+          prerelease=$([[ $GITHUB_REF_NAME == *-* ]] && echo true || echo false)
+          gh release create "$GITHUB_REF_NAME" dist/* --verify-tag --prerelease="$prerelease" --notes "See CHANGELOG.md."

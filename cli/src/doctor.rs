@@ -9,15 +9,12 @@ mod machine;
 mod on_sale;
 mod payments;
 
-use std::path::PathBuf;
 use std::process::ExitCode;
-use std::time::Duration;
 
 use clap::Args;
 use serde_json::{Value, json};
 use strum::IntoStaticStr;
 
-use super::cluster::bootstrap;
 use super::connection::Connection;
 use super::terminal::exit;
 use super::terminal::output::{Output, table};
@@ -31,16 +28,14 @@ const FILES_ADVICE: &str = "raise LimitNOFILE of its service: each client connec
 
 /// Arguments.
 #[derive(Args)]
-#[command(after_help = "Exit code 8 if a check failed, 0 if there are only warnings.\n\nExamples:\n  \
+#[command(after_help = "With --config, it also checks this machine, its mail server, and what is missing before the first real sale. \
+                  It sends no e-mail. It writes only small files to the configured directories, and removes them.\n\n\
+                  Exit code 8 if a check failed, 0 if there are only warnings.\n\nExamples:\n  \
                   boxoffice doctor --config /etc/boxoffice/node.toml\n  \
                   boxoffice doctor --endpoint http://10.0.0.1:7480,http://10.0.0.2:7480 -o json")]
 pub struct DoctorArgs {
     #[command(flatten)]
     connection: Connection,
-    /// A node's configuration, to check this machine, its mail server, and what is missing before the first real sale. Without a token, it
-    /// also names the nodes and signs one. Sends no e-mail. Writes only small files to the configured directories, and removes them.
-    #[arg(long, env = "BOXOFFICE_CONFIG", value_name = "FILE")]
-    config: Option<PathBuf>,
     /// How to print the report.
     #[arg(short, long, value_enum, default_value_t = Output::Table)]
     output: Output,
@@ -98,14 +93,17 @@ impl Verdict {
 /// # Errors
 /// When no client can be created. Any other failure is a finding.
 pub fn run(args: &DoctorArgs) -> anyhow::Result<ExitCode> {
-    let mut findings = args.config.as_ref().map_or_else(Vec::new, |path| machine::check_machine(path));
-    let config = args.config.as_ref().and_then(|path| settings::read(path).ok());
+    let path = args.connection.config_path();
+    let mut findings = path.as_ref().map_or_else(Vec::new, |path| machine::check_machine(path));
+    let config = path.as_ref().and_then(|path| settings::read(path).ok());
     findings.extend(config.iter().flat_map(first_sale::check));
-    let mut target = args.connection.target()?;
-    if let (None, Some(config)) = (&target.token, &config) {
-        target = bootstrap::target_of(config, args.connection.named_endpoints(), Duration::ZERO).unwrap_or(target);
+    if let Some(config) = &config {
+        findings.extend(super::runtime(1)?.block_on(payments::check_keys(&config.payment)));
     }
-    findings.extend(super::runtime(1)?.block_on(cluster::check_cluster(target, config.as_ref()))?);
+    match args.connection.target() {
+        Ok(target) => findings.extend(super::runtime(1)?.block_on(cluster::check_cluster(target, config.as_ref()))?),
+        Err(error) => findings.push(Finding::new(Verdict::Fail, "connection", "cluster", format!("{error:#}"), "see --help")),
+    }
     match args.output {
         Output::Table => {
             let row = |found: &Finding| {

@@ -141,13 +141,13 @@ pub enum AuditAction {
 #[strum(serialize_all = "snake_case")]
 pub enum Trail {
     /// Decisions about roles, events, refunds and nodes.
-    Done,
+    Done = 0,
     /// What all staff can repeat at will: log-ins, changes of their own accounts, sales at the counter, undone scans, exports.
-    Staff,
+    Staff = 1,
     /// What customers did to their own accounts, and failed log-ins to these.
-    Customers,
+    Customers = 2,
     /// Requests that were denied.
-    Denied,
+    Denied = 3,
 }
 
 impl AuditAction {

@@ -1,7 +1,7 @@
 //! Encoding of commands, replies, snapshots, seating plans and rows of the change journal: CBOR, derived from the ledger's own types.
 //!
-//! Every field and variant has a number, `#[n(3)]`. Until the first tagged release, they may change freely. After it, numbers are never
-//! reused, and a new field is an `Option` that may be set only from a new feature level on, see `level`.
+//! Every field and variant has a number, `#[n(3)]`. Numbers are never changed or reused, and a new field is an `Option` that may be
+//! set only from a new feature level on, see `level`.
 //!
 //! Every value has exactly one encoding. So if the bytes are longer than the encoding of the value that was read from them, they contain a
 //! field that this build does not know, at any depth. That is reported as [`CodecError::Unknown`], never silently dropped.

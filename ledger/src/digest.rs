@@ -2,6 +2,10 @@
 //!
 //! It serves to compare replicas and does not resist deliberate collisions. Every step is defined on fixed-width integers, so the result is
 //! the same on every platform.
+//!
+//! Digests are part of the data format: snapshots, archive files, backups and log entries contain them, and nodes of different versions
+//! compare them. So the hash of an existing record never changes. A new field adds nothing while it is unset, and an enum that is hashed
+//! with `as` states the number of each variant.
 
 use crate::codec;
 use crate::cow::fold;

@@ -8,8 +8,7 @@
 //! - **Which rules apply.** A changed rule checks the level of the state and keeps the old behaviour below it. The same holds for new
 //!   replies, new records and new fields of records: a state below their level contains none of them.
 //!
-//! Until the first tagged release there is only level 1, and commands and records change freely. After it, a change gets a line in
-//! [`HISTORY`]. `next_level` is an example.
+//! Such a change gets a line in [`HISTORY`]. `next_level` is an example.
 
 use alloc::format;
 

@@ -59,11 +59,11 @@ const TAG: u32 = 1;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
     /// The request was refused, and nothing changed.
-    Refusal,
+    Refusal = 0,
     /// The request created an object. A repeat would create another one.
-    Creation,
+    Creation = 1,
     /// The request changed an existing object. A repeat has no second effect.
-    Change,
+    Change = 2,
 }
 
 impl Kind {

@@ -44,19 +44,19 @@ impl SeatState {
 pub enum SaleState {
     /// Created, but not open yet.
     #[n(0)]
-    Published,
+    Published = 0,
     /// Open for holds.
     #[n(1)]
-    OnSale,
+    OnSale = 1,
     /// No new holds; payments that have started may finish.
     #[n(2)]
-    Paused,
+    Paused = 2,
     /// The sale has ended.
     #[n(3)]
-    Closed,
+    Closed = 3,
     /// The event was cancelled. Final.
     #[n(4)]
-    Cancelled,
+    Cancelled = 4,
 }
 
 /// State of a hold. It ends in exactly one way.
@@ -66,21 +66,21 @@ pub enum SaleState {
 pub enum HoldState {
     /// Reserved until it expires.
     #[n(0)]
-    Active,
+    Active = 0,
     /// A payment attempt is in progress.
     #[n(1)]
-    Paying,
+    Paying = 1,
     /// Sold: it became an order with tickets.
     #[n(2)]
-    Converted,
+    Converted = 2,
     /// Released by its owner.
     #[n(3)]
-    Released,
+    Released = 3,
     #[n(4)]
-    Expired,
+    Expired = 4,
     /// Ended by staff or by the cancellation of the event.
     #[n(5)]
-    Revoked,
+    Revoked = 5,
 }
 
 /// State of an order.
@@ -90,25 +90,25 @@ pub enum HoldState {
 pub enum OrderState {
     /// A payment attempt is in progress or may be started.
     #[n(0)]
-    AwaitingPayment,
+    AwaitingPayment = 0,
     /// Tickets are issued.
     #[n(1)]
-    Confirmed,
+    Confirmed = 1,
     /// Some tickets were refunded.
     #[n(2)]
-    PartiallyRefunded,
+    PartiallyRefunded = 2,
     /// All tickets were refunded.
     #[n(3)]
-    Refunded,
+    Refunded = 3,
     /// No attempt succeeded, and the hold has ended.
     #[n(4)]
-    Failed,
+    Failed = 4,
     /// It was confirmed, but the reserved money could not be captured. Its tickets are void.
     #[n(5)]
-    Cancelled,
+    Cancelled = 5,
     /// The buyer's bank reversed the payment. Its tickets are void. Final.
     #[n(6)]
-    ChargedBack,
+    ChargedBack = 6,
 }
 
 /// State of a payment attempt. The allowed transitions are in `orders.rs`.
@@ -118,31 +118,31 @@ pub enum OrderState {
 pub enum AttemptState {
     /// Recorded. The provider may or may not know the attempt.
     #[n(0)]
-    Created,
+    Created = 0,
     /// The provider's response was lost.
     #[n(1)]
-    Unknown,
+    Unknown = 1,
     /// The money is reserved and the order confirmed.
     #[n(2)]
-    Authorized,
+    Authorized = 2,
     /// The money was captured.
     #[n(3)]
-    Captured,
+    Captured = 3,
     /// Declined or given up. It is never confirmed, whatever the provider reports later.
     #[n(4)]
-    Failed,
+    Failed = 4,
     /// The buyer must act at the provider (3-D Secure).
     #[n(5)]
-    RequiresAction,
+    RequiresAction = 5,
     /// It waits for its turn, because the provider accepts no more payments at the moment.
     #[n(6)]
-    Queued,
+    Queued = 6,
     /// It was authorized, and the reservation was released.
     #[n(7)]
-    Voided,
+    Voided = 7,
     /// It was authorized, but the money could not be captured.
     #[n(8)]
-    CaptureFailed,
+    CaptureFailed = 8,
 }
 
 /// State of a refund.

@@ -17,7 +17,7 @@ use boxoffice_raft::disk::RealDisk;
 use boxoffice_raft::env::Env;
 use boxoffice_raft::node::RaftNode;
 use boxoffice_raft::options::{Listen, RaftOptions, Tuning};
-use boxoffice_raft::peers::address_book::is_prepared;
+use boxoffice_raft::peers::address_book::{check_level, is_prepared};
 use boxoffice_raft::peers::blobs::Blobs;
 use boxoffice_raft::peers::bootstrap::shard_of;
 use boxoffice_raft::peers::calls::Holder;
@@ -235,12 +235,15 @@ fn founders(config: &Config) -> Vec<Founder> {
     founders
 }
 
-/// Checks that a data directory is empty or has this version's format. It changes nothing.
+/// Checks that a data directory is empty, or has a format and a feature level that this version supports. It changes nothing, whereas
+/// opening the change journal would take newer rows for damage.
 pub fn check_data_format(data_dir: &std::path::Path) -> anyhow::Result<()> {
-    check_format(&RealDisk, data_dir).with_context(|| format!("cannot use {}", data_dir.display()))
+    let context = || format!("cannot use {}", data_dir.display());
+    check_format(&RealDisk, data_dir).with_context(context)?;
+    check_level(&RealDisk, data_dir, Level::newest().0).map_err(anyhow::Error::msg).with_context(context)
 }
 
-/// Checks that this node may start: its data directory has this version's format, and it is a founder or `boxoffice cluster join`
+/// Checks that this node may start: this version can read its data directory, and it is a founder or `boxoffice cluster join`
 /// prepared the directory.
 ///
 /// # Errors

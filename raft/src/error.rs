@@ -88,16 +88,24 @@ pub enum StartError {
         /// The node that tried to use it.
         expected: String,
     },
-    /// Another version wrote the data directory, in another format.
-    #[error(
-        "the data directory has format {found}, but this version supports only format {known}: run the version that wrote it, or \
-         move it away to start with an empty one"
-    )]
-    Format {
+    /// A newer version wrote the data directory.
+    #[error("the data directory has format {found}, but this version reads only formats up to {newest}: install a newer version")]
+    NewerFormat {
         /// The format of the directory.
         found: u32,
-        /// The format of this version.
-        known: u32,
+        /// The format that this version writes.
+        newest: u32,
+    },
+    /// The data directory has a format that is no longer read.
+    #[error(
+        "the data directory has format {found}, but this version reads only formats from {oldest} on: run the version that wrote it, or \
+         move it away to start with an empty one"
+    )]
+    OlderFormat {
+        /// The format of the directory.
+        found: u32,
+        /// The oldest format that this version reads.
+        oldest: u32,
     },
     /// The cluster is at a feature level that this build does not support.
     #[error("{0}")]

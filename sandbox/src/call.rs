@@ -1,7 +1,7 @@
 //! Requests and responses of the sandbox, independent of HTTP, and the routing of paths to operations.
 
 use bytes::Bytes;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::api_error::ApiError;
 use super::draft::Draft;
@@ -90,6 +90,9 @@ impl Call {
             ("POST", ["v1", "payment_intents", id, "capture"]) => intents::capture(draft, id, &form),
             ("POST", ["v1", "payment_intents", id, "cancel"]) => intents::cancel(draft, id, &form),
             ("GET", ["v1", "confirmation_tokens", id]) => tokens::retrieve(id),
+            ("POST", ["v1", "test_helpers", "confirmation_tokens"]) => tokens::create_for_test(&form),
+            ("GET", ["v1", "tokens", id]) if id.ends_with("_sandbox") => Ok(json!({"id": id, "object": "token"})),
+            ("GET", ["v1", "tokens", id]) => Err(ApiError::missing("token", id)),
             ("POST", ["v1", "refunds"]) => refunds::create(draft, &form),
             ("GET", ["v1", "refunds", id]) => {
                 draft.books.refunds().get(id).map(objects::refund).ok_or_else(|| ApiError::missing("refund", id))

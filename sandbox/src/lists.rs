@@ -36,6 +36,9 @@ pub fn intents(draft: &Draft<'_>, form: &Form) -> Result<Value, ApiError> {
 
 /// `GET /v1/refunds`.
 pub fn refunds(draft: &Draft<'_>, form: &Form) -> Result<Value, ApiError> {
+    if let Some(id) = form.get("payment_intent").filter(|id| draft.books.intents().get(id).is_none()) {
+        return Err(ApiError::missing("payment_intent", id).with_status(400));
+    }
     List { object: "refund", table: draft.books.refunds(), filter: Some("payment_intent"), kept_from_ms: 0 }.page(form, objects::refund)
 }
 

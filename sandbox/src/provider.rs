@@ -139,6 +139,10 @@ impl Provider {
             // Pages of any site call this, without the secret key.
             return Some(Reply { header: Some(("access-control-allow-origin", "*".into())), ..tokens::create(&call.form()).into() });
         }
+        let publishable_key = call.authorization.as_deref().and_then(|header| header.strip_prefix("Bearer pk_"));
+        if let Some(key) = publishable_key.filter(|_| call.method == "POST" && call.path == "/v1/tokens") {
+            return Some(tokens::create_pii(&call.form(), key).into());
+        }
         if !self.is_authorized(call) {
             return Some(ApiError::unauthorized().into());
         }

@@ -36,6 +36,24 @@ pub fn create(form: &Form) -> Result<Value, ApiError> {
     retrieve(&id).map_err(|_| ApiError::incorrect_number())
 }
 
+/// `POST /v1/test_helpers/confirmation_tokens`, from one of Stripe's test payment methods.
+pub fn create_for_test(form: &Form) -> Result<Value, ApiError> {
+    form.check_names(&["payment_method"])?;
+    let number = match form.required("payment_method")? {
+        "pm_card_visa" => "4242424242424242",
+        "pm_card_visa_chargeDeclinedInsufficientFunds" => "4000000000009995",
+        "pm_card_authenticationRequired" => "4000002760003184",
+        other => return Err(ApiError::missing("PaymentMethod", other).with_status(400)),
+    };
+    retrieve(&format!("{}_{number}", Draft::id("ctoken")))
+}
+
+/// `POST /v1/tokens`. The id ends with the publishable key, which counts as another account's unless it ends with `_sandbox`.
+pub fn create_pii(form: &Form, key: &str) -> Result<Value, ApiError> {
+    form.required("pii[id_number]")?;
+    Ok(json!({"id": format!("{}_{key}", Draft::id("pii")), "object": "token"}))
+}
+
 /// `GET /v1/confirmation_tokens/{id}`.
 pub fn retrieve(id: &str) -> Result<Value, ApiError> {
     let (number, _) = card(id)?;

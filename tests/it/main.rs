@@ -16,6 +16,7 @@ mod browser;
 mod changes;
 mod cli;
 mod contract;
+mod corpus;
 mod deploy;
 mod fuzz;
 mod jepsen;

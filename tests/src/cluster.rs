@@ -299,9 +299,14 @@ impl Cluster {
 
     /// Like [`Cluster::spawn`], with an armed crash point: `name`, or `name:n` for its n-th use.
     pub fn spawn_to_crash(&self, node: u64, point: Option<&str>) -> anyhow::Result<()> {
+        self.spawn_program(node, binary::boxoffice(), point)
+    }
+
+    /// Like [`Cluster::spawn_to_crash`], with another build of `boxoffice`.
+    pub fn spawn_program(&self, node: u64, program: &Path, point: Option<&str>) -> anyhow::Result<()> {
         let folder = &self.node(node).folder;
         let log = File::options().create(true).append(true).open(folder.join("log"))?;
-        let mut command = Command::new(binary::boxoffice());
+        let mut command = Command::new(program);
         command.arg("serve").arg("--config").arg(folder.join("config.toml"));
         command.stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log).env("NO_COLOR", "1");
         command.env("BOXOFFICE_PLANTED", self.options.planted);

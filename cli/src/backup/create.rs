@@ -58,12 +58,9 @@ pub struct CreateArgs {
     #[arg(long, conflicts_with = "offline")]
     no_wait: bool,
     /// Read the data of stopped nodes: for when a majority of nodes is lost permanently, or the logs of a majority are damaged.
-    #[arg(long, requires = "config")]
+    /// --config names that node, or at least one node of each shard. If there are several, comma separated, the backup combines their data.
+    #[arg(long)]
     offline: bool,
-    /// With --offline: the configuration of that node, or of at least one node of each shard. If there are several, comma separated, the
-    /// backup combines their data, even if the logs are damaged.
-    #[arg(long, env = "BOXOFFICE_CONFIG", value_name = "FILE", value_delimiter = ',')]
-    config: Vec<PathBuf>,
     /// With --offline: the directory to write to, instead of the configured one.
     #[arg(long, value_name = "DIR", requires = "offline")]
     to: Option<PathBuf>,
@@ -81,8 +78,9 @@ pub struct CreateArgs {
 /// When the cluster refuses, or the backup fails.
 pub async fn run(args: CreateArgs) -> anyhow::Result<ExitCode> {
     let made = if args.offline {
-        let read = |path: &PathBuf| crate::serve::read_config_anywhere(path);
-        offline(&args, &args.config.iter().map(read).collect::<anyhow::Result<Vec<_>>>()?).await?
+        let paths = args.connection.config_path().context("--offline needs --config, with the configurations of the stopped nodes")?;
+        let read = |path: &str| crate::serve::read_config_anywhere(path.as_ref());
+        offline(&args, &paths.to_string_lossy().split(',').map(read).collect::<anyhow::Result<Vec<_>>>()?).await?
     } else {
         online(&args).await?
     };

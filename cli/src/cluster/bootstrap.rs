@@ -1,25 +1,18 @@
 //! `boxoffice cluster bootstrap`: tells empty nodes that they are a new cluster. It only talks HTTP, so it runs on any machine.
 
-use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
 use boxoffice_api::backend::Bootstrapped;
 use boxoffice_api::client::{Client, ClientError};
-use boxoffice_cluster_config::file::Config;
-use boxoffice_ledger::command::Role;
 use clap::Args;
 
-use crate::accounts::token;
-use crate::connection::{Connection, Target};
-use crate::serve::read_config_anywhere;
+use crate::connection::Connection;
 use crate::terminal::output::Output;
 
 /// The longest wait for nodes, in seconds.
 const WAIT_MAX_S: u64 = 24 * 3600;
-/// How long the token outlives the wait, for nodes whose clock is ahead.
-const TOKEN_MARGIN: Duration = Duration::from_secs(3600);
 /// How long one round of tries may take. A machine that is still starting may not respond at all.
 const ROUND_MAX: Duration = Duration::from_secs(15);
 /// Pause between two checks of a node's readiness.
@@ -28,10 +21,6 @@ const PAUSE: Duration = Duration::from_millis(50);
 /// Arguments.
 #[derive(Args)]
 pub struct BootstrapArgs {
-    /// Any node's configuration. It names the nodes, and its secret signs the request; the secret may also be beside the file. Without it,
-    /// the command needs an admin's token.
-    #[arg(long, env = "BOXOFFICE_CONFIG", value_name = "FILE")]
-    config: Option<PathBuf>,
     #[command(flatten)]
     connection: Connection,
     /// How long to wait for nodes that are still starting, in seconds.
@@ -48,10 +37,7 @@ pub struct BootstrapArgs {
 /// When a node already belongs to a cluster, refuses the token, or does not respond in time.
 pub async fn run(args: &BootstrapArgs) -> anyhow::Result<ExitCode> {
     let wait = Duration::from_secs(args.wait);
-    let target = match &args.config {
-        Some(path) => target_of(&read_config_anywhere(path)?, args.connection.named_endpoints(), wait)?,
-        None => args.connection.target()?,
-    };
+    let target = args.connection.target()?;
     let (client, begun, mut last_printed) = (Client::new(target.endpoints.clone(), target.token)?, Instant::now(), String::new());
     let created = loop {
         match try_bootstrap(&client).await {
@@ -83,16 +69,6 @@ pub async fn run(args: &BootstrapArgs) -> anyhow::Result<ExitCode> {
         }
     }
     Ok(ExitCode::SUCCESS)
-}
-
-/// The nodes of a configuration, unless `endpoints` names others, and an admin's token that is valid for longer than `wait`.
-///
-/// # Errors
-/// When the secret cannot be read.
-pub fn target_of(config: &Config, endpoints: &[String], wait: Duration) -> anyhow::Result<Target> {
-    let members = config.members.iter().map(|member| member.http.clone());
-    let endpoints = if endpoints.is_empty() { members.collect() } else { endpoints.to_vec() };
-    Ok(Target { endpoints, token: Some(token::sign(config, Role::Admin, None, wait + TOKEN_MARGIN)?) })
 }
 
 /// Tries for a few seconds to create the cluster.

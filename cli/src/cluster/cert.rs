@@ -1,5 +1,6 @@
 //! `boxoffice cluster cert`: a CA for a cluster, and certificates for its nodes.
 
+use std::fs;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
@@ -26,8 +27,8 @@ pub enum CertCommand {
                       boxoffice cluster cert node --dir certificates --cluster arena --node 2 --host 10.0.0.2 --days 90 -o json"
     )]
     Node(NodeArgs),
-    /// Renew a node's certificate with a new key, for the same names. A running node reloads it when the files change.
-    #[command(after_help = "Example:\n  boxoffice cluster cert renew --dir certificates --cluster arena --node 1")]
+    /// Renew a node's certificate with a new key, for the same names, also in the node's folder from `cluster init`.
+    #[command(after_help = "Example:\n  boxoffice cluster cert renew --dir arena/certificates --cluster arena --node 1")]
     Renew(RenewArgs),
 }
 
@@ -118,6 +119,18 @@ fn make_node(place: &FolderArgs, node: u64, names: &[String], days: u32, existin
     folder.make_node(node, names, Validity::days(days), existing).context(REPLACE_HINT)?;
     print(place, Some(node), &folder.node(node).own, &folder.read_node(node)?);
     let files = folder.node(node);
+    // `cluster init` puts copies into a folder beside the CA's, and that folder is what gets installed.
+    let (ca, dir) = (fs::read_to_string(&files.ca)?, fs::canonicalize(&place.dir)?);
+    for dir in [dir.with_file_name(format!("n{node}")), dir.with_file_name("nodes")] {
+        let copy = Folder::at(&dir, &place.cluster).node(node);
+        if copy.own.key.exists() && fs::read_to_string(&copy.ca).is_ok_and(|trusted| trusted.contains(&ca)) {
+            for (from, to) in [(&files.own.key, &copy.own.key), (&files.own.certificate, &copy.own.certificate)] {
+                fs::write(to, fs::read(from)?).with_context(|| format!("cannot write {}", to.display()))?;
+            }
+            eprintln!("next: {} has the new certificate and key; install it on node {node}, as ops/install does", dir.display());
+            return Ok(ExitCode::SUCCESS);
+        }
+    }
     eprintln!(
         "next: copy {}, {} and {} to node {node}, and set them as ca, certificate and key in [tls.peers] of its configuration",
         files.ca.display(),

@@ -1,6 +1,7 @@
 //! `boxoffice check`. Its subcommand `ledger` checks the invariants of the ledgers, on a running cluster or in the files of a stopped node.
 
 mod payments;
+mod stripe;
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -43,6 +44,10 @@ pub enum CheckCommand {
     #[command(after_help = "Makes one request to the provider for every 100 payments in its account.\n\nExample:\n  \
                             boxoffice check payments --endpoint http://10.0.0.1:7480")]
     Payments(payments::PaymentsArgs),
+    /// Try a payment, a refund, a decline, 3-D Secure and a cancellation with a Stripe test key. Needs no cluster. Exits with 8 if Stripe
+    /// does not behave as boxoffice expects.
+    #[command(after_help = "Example:\n  boxoffice check stripe --key-file stripe-test-key")]
+    Stripe(stripe::StripeArgs),
 }
 
 /// Arguments of `check ledger`.
@@ -50,12 +55,9 @@ pub enum CheckCommand {
 pub struct LedgerArgs {
     #[command(flatten)]
     connection: Connection,
-    /// Check this data directory of a stopped node instead of a cluster. Read-only.
+    /// Check this data directory of a stopped node. Read-only. Needs --config if the numbers of groups are not the defaults.
     #[arg(long, value_name = "DIR")]
     data_dir: Option<PathBuf>,
-    /// The node's configuration. Needed if its numbers of groups are not the defaults.
-    #[arg(long, value_name = "FILE", requires = "data_dir")]
-    config: Option<PathBuf>,
     /// How to print the report.
     #[arg(short, long, value_enum, default_value_t = Output::Table)]
     output: Output,
@@ -69,9 +71,10 @@ pub fn run(command: CheckCommand) -> anyhow::Result<ExitCode> {
     let args = match command {
         CheckCommand::Ledger(args) => args,
         CheckCommand::Payments(args) => return payments::run(&args),
+        CheckCommand::Stripe(args) => return stripe::run(&args),
     };
     let report = match &args.data_dir {
-        Some(dir) => of_directory(dir, args.config.as_ref())?,
+        Some(dir) => of_directory(dir, &args.connection)?,
         None => crate::runtime(1)?.block_on(of_cluster(&args.connection))?,
     };
     match args.output {
@@ -85,8 +88,8 @@ pub fn run(command: CheckCommand) -> anyhow::Result<ExitCode> {
     })
 }
 
-fn of_directory(dir: &std::path::Path, config: Option<&PathBuf>) -> anyhow::Result<Report> {
-    let config = config.map(|path| boxoffice_node::process::settings::read(path)).transpose()?;
+fn of_directory(dir: &std::path::Path, connection: &Connection) -> anyhow::Result<Report> {
+    let config = connection.config()?;
     let dir = DataDir::open(dir)?;
     let counts = counts_of(&dir, config.map(|config| config.groups))?;
     let print_progress = |group| eprintln!("replaying group {group} of {}", counts.all().count());

@@ -38,7 +38,7 @@ impl Survey {
     /// # Errors
     /// When none of the named nodes responds.
     pub async fn of(connection: &Connection) -> anyhow::Result<Self> {
-        let (mut survey, named) = (Self::default(), connection.each()?);
+        let (mut survey, named) = (Self::default(), connection.each().await?);
         survey.ask(named.clone()).await;
         if survey.nodes.is_empty()
             && let Some((_, error)) = survey.failed.pop()

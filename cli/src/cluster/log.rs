@@ -30,12 +30,9 @@ pub enum LogCommand {
 pub struct ShowArgs {
     #[command(flatten)]
     connection: Connection,
-    /// Read the data directory of a stopped node. Read-only.
+    /// Read the data directory of a stopped node. Read-only. Needs --config if the numbers of groups are not the defaults.
     #[arg(long, value_name = "DIR")]
     data_dir: Option<PathBuf>,
-    /// The node's configuration. Needed if its numbers of groups are not the defaults.
-    #[arg(long, value_name = "FILE", requires = "data_dir")]
-    config: Option<PathBuf>,
     /// The group's number.
     #[arg(long)]
     group: u32,
@@ -71,7 +68,7 @@ pub fn run(command: LogCommand) -> anyhow::Result<ExitCode> {
 }
 
 fn of_directory(args: &ShowArgs, dir: &std::path::Path, lines: &mut Lines) -> anyhow::Result<()> {
-    let config = args.config.as_ref().map(|path| boxoffice_node::process::settings::read(path)).transpose()?;
+    let config = args.connection.config()?;
     let dir = DataDir::open(dir)?;
     let group = GroupId(args.group);
     let kind = kind_of(&dir, config.map(|config| config.groups), group)?;

@@ -16,6 +16,7 @@ use boxoffice_raft::storage::data_dir::{DataDir, Until};
 use clap::Args;
 use serde_json::{Value, json};
 
+use crate::connection::{Connection, Target};
 use crate::terminal::exit;
 use crate::terminal::output::{Output, format_time, print_fields};
 use boxoffice_node::cluster::inspect::machines::{LedgerAt, kind_of, replay};
@@ -24,14 +25,13 @@ use boxoffice_node::cluster::inspect::machines::{LedgerAt, kind_of, replay};
 #[derive(Args)]
 #[command(after_help = "Examples:\n  boxoffice replay --data-dir /var/lib/boxoffice --group 3\n  \
                   boxoffice replay --data-dir copy --group 3 --until 2026-11-26T09:59:00Z -o json\n  \
-                  boxoffice replay --data-dir copy --group 3 --until 81250 --compare http://10.0.0.2:7480")]
+                  boxoffice replay --data-dir copy --group 3 --until 81250 --compare --endpoint http://10.0.0.2:7480")]
 pub struct ReplayArgs {
-    /// The data directory of a stopped node. Read-only.
+    /// The data directory of a stopped node. Read-only. Needs --config if the numbers of groups are not the defaults.
     #[arg(long, value_name = "DIR")]
     data_dir: PathBuf,
-    /// The node's configuration. Needed if its numbers of groups are not the defaults.
-    #[arg(long, value_name = "FILE")]
-    config: Option<PathBuf>,
+    #[command(flatten)]
+    connection: Connection,
     /// The group's number.
     #[arg(long)]
     group: u32,
@@ -39,11 +39,8 @@ pub struct ReplayArgs {
     #[arg(long, value_name = "INDEX|TIME", value_parser = until)]
     until: Option<Until>,
     /// Compare with the state of a running node at that entry. Exit code 8 if they differ.
-    #[arg(long, value_name = "URL")]
-    compare: Option<String>,
-    /// An operator's token for that node; see `boxoffice token`.
-    #[arg(long, env = "BOXOFFICE_TOKEN", hide_env_values = true)]
-    token: Option<String>,
+    #[arg(long)]
+    compare: bool,
     /// How to print the result.
     #[arg(short, long, value_enum, default_value_t = Output::Table)]
     output: Output,
@@ -62,7 +59,7 @@ fn until(text: &str) -> Result<Until, String> {
 /// # Errors
 /// When files cannot be read or do not reach back that far, or the node to compare with does not respond.
 pub fn run(args: &ReplayArgs) -> anyhow::Result<ExitCode> {
-    let config = args.config.as_ref().map(|path| boxoffice_node::process::settings::read(path)).transpose()?;
+    let config = args.connection.config()?;
     let dir = DataDir::open(&args.data_dir)?;
     let group = GroupId(args.group);
     let kind = kind_of(&dir, config.map(|config| config.groups), group)?;
@@ -76,10 +73,7 @@ pub fn run(args: &ReplayArgs) -> anyhow::Result<ExitCode> {
         let reached = result["index"].as_u64().unwrap_or(0);
         ensure!(reached == index, "the data directory has committed entries only up to {reached}");
     }
-    let same = match &args.compare {
-        None => true,
-        Some(url) => crate::runtime(1)?.block_on(compare(url, args.token.clone(), &mut result))?,
-    };
+    let same = !args.compare || crate::runtime(1)?.block_on(compare(args.connection.target()?, &mut result))?;
     match args.output {
         Output::Table => print_fields(&result),
         output @ (Output::Json | Output::Jsonl) => output.print_json(&result),
@@ -128,8 +122,8 @@ fn of_accounts(accounts: &AccountLedger) -> Value {
 }
 
 /// Adds the digest that a running node has at the same index. Returns whether the digests are equal.
-async fn compare(url: &str, token: Option<String>, result: &mut Value) -> anyhow::Result<bool> {
-    let client = Client::new(vec![url.to_owned()], token)?;
+async fn compare(target: Target, result: &mut Value) -> anyhow::Result<bool> {
+    let (url, client) = (target.endpoints.join(","), Client::new(target.endpoints, target.token)?);
     let group = result["group"].as_u64().and_then(|group| u32::try_from(group).ok()).unwrap_or(0);
     let found = client.digest(group, result["index"].as_u64()).await?;
     let same = result["digest"] == found.digest;

@@ -67,7 +67,7 @@ pub fn run(args: &TopArgs) -> anyhow::Result<ExitCode> {
 
 /// The nodes to watch, with the result of [`sample_nodes`]: the named nodes, or all members if those do not hold every group.
 async fn first_samples(connection: &Connection) -> anyhow::Result<(Vec<(String, Client)>, Vec<Sample>, Vec<String>)> {
-    let mut clients = connection.each()?;
+    let mut clients = connection.each().await?;
     let (samples, silent) = sample_nodes(&clients).await?;
     let responding = clients.iter().filter(|(endpoint, _)| !silent.contains(endpoint));
     let reached: Vec<_> = responding.zip(&samples).map(|((_, client), sample)| (client, &sample.node)).collect();

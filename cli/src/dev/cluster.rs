@@ -97,8 +97,8 @@ impl LocalCluster {
     /// When a node exits or takes too long.
     pub async fn wait_until_ready(&mut self) -> anyhow::Result<()> {
         let begun = Instant::now();
-        let target = bootstrap::target_of(&self.configs[0], &[], START_MAX)?;
-        let admin = Client::new(target.endpoints, target.token)?;
+        let founders = self.configs[0].members.iter().map(|member| member.http.clone()).collect();
+        let admin = Client::new(founders, Some(crate::connection::admin_token(&self.configs[0])?))?;
         loop {
             match bootstrap::try_bootstrap(&admin).await {
                 Ok(_) | Err(ClientError::Refused { status: 409, .. }) => break,

@@ -1,5 +1,9 @@
 //! Checks of payments, from the metrics of all nodes: the provider's account, stuck steps, failed refunds, disputes and webhooks.
 
+use boxoffice_cluster_config::payment::{Payment, ProviderKind};
+use boxoffice_node::payments::stripe::checklist::is_key_pair;
+use boxoffice_node::process::secret;
+
 use super::{Finding, Verdict};
 use crate::cluster::coverage;
 use crate::cluster::top::sample::Sample;
@@ -20,6 +24,18 @@ const EVENTS_FAIL_S: f64 = 1_500.0;
 
 /// After this many events in the provider's list, at least one webhook should have arrived.
 const EVENTS_WITHOUT_WEBHOOK: f64 = 10.0;
+
+/// Asks Stripe whether the two keys belong together. `None` without Stripe, or if the key's file is unreadable, as another check reports.
+pub async fn check_keys(payment: &Payment) -> Option<Finding> {
+    let key = secret::read_text(payment.key_file.as_ref().filter(|_| payment.provider == ProviderKind::Stripe)?).ok()?;
+    let (verdict, detail) = match is_key_pair(payment.base_url.as_ref()?, &key, payment.publishable_key.as_ref()?).await {
+        Ok(true) => (Verdict::Ok, "both are of one account and mode".into()),
+        Ok(false) => (Verdict::Fail, "nobody can pay, the publishable key is invalid or of another account or mode".into()),
+        Err(error) => (Verdict::Warn, format!("not compared, {error}")),
+    };
+    let advice = "copy both keys from one page of Stripe's dashboard, and let a restricted key read tokens";
+    Some(Finding::new(verdict, "payment keys", "the settings", detail, advice))
+}
 
 pub fn check(samples: &[&Sample]) -> Vec<Finding> {
     let values = |name: &str| samples.iter().filter_map(|sample| sample.value(name)).collect::<Vec<_>>();

@@ -15,7 +15,7 @@ use crate::model::tickets::TicketRecord;
 use crate::money::Currency;
 use crate::requests::Kind;
 use crate::states::OrderState;
-use crate::testing::checks::{check_replay, check_round_trips, frames, ledger_after, restore};
+use crate::testing::checks::{apply_recorded, check_replay, check_round_trips, frames, ledger_after, restore};
 use crate::testing::tables::{self, Line};
 use alloc::string::ToString;
 use alloc::vec;
@@ -136,7 +136,7 @@ fn run_line((ledger, step): &mut (AccountLedger, u64), line: &Line<'_>) -> Strin
     }
     *step += 1;
     let mut changes = vec![];
-    let reply = ledger.apply(Timestamp(*step), &command(line, *step), &mut changes);
+    let reply = apply_recorded(ledger, Timestamp(*step), &command(line, *step), &mut changes);
     ledger.check_invariants().unwrap();
     format!("{}{}", words(&reply), tables::changes(&changes))
 }

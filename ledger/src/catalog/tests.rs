@@ -8,7 +8,7 @@ use crate::model::plan::encode_plan;
 use crate::model::plan::tests::small;
 use crate::model::ticket_types::{TicketType, TypePrice};
 use crate::money::Currency;
-use crate::testing::checks::{check_replay, check_round_trips, frames, ledger_after};
+use crate::testing::checks::{apply_recorded, check_replay, check_round_trips, frames, ledger_after};
 use crate::testing::tables::{self, Line};
 use crate::time::Millis;
 use alloc::string::ToString;
@@ -186,7 +186,7 @@ fn run_line((ledger, step): &mut (CatalogLedger, u64), line: &Line<'_>) -> Strin
     *step += 1;
     let before = ledger.digest();
     let mut changes = vec![];
-    let reply = ledger.apply(Timestamp(*step), &command(line, *step), &mut changes);
+    let reply = apply_recorded(ledger, Timestamp(*step), &command(line, *step), &mut changes);
     assert_ne!(ledger.digest(), before);
     ledger.check_invariants().unwrap();
     format!("{}{}", words(&reply), tables::changes(&changes))
@@ -323,7 +323,7 @@ fn buyers_can_refund_until_the_doors_open_unless_the_terms_have_an_earlier_deadl
 
 /// Applies a command and checks the invariants. Returns the reply as text.
 fn apply(ledger: &mut CatalogLedger, at: u64, command: &CatalogCommand) -> String {
-    let reply = ledger.apply(Timestamp(at), command, &mut vec![]);
+    let reply = apply_recorded(ledger, Timestamp(at), command, &mut vec![]);
     ledger.check_invariants().unwrap();
     words(&reply)
 }

@@ -49,15 +49,15 @@ impl Role {
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum Scope {
     /// Hold and pay seats.
-    Book,
+    Book = 0,
     /// Read the owner's tickets and orders.
-    Tickets,
+    Tickets = 1,
     /// Manage events, venues and performers.
-    Events,
+    Events = 2,
     /// Scan tickets.
-    Scan,
+    Scan = 3,
     /// Run the cluster.
-    Operate,
+    Operate = 4,
 }
 
 /// A set of scopes.

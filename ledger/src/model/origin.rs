@@ -19,12 +19,12 @@ pub struct Origin(#[n(0)] pub(crate) u64);
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Standing {
     /// Their e-mail address is not confirmed.
-    Guest,
-    Confirmed,
+    Guest = 0,
+    Confirmed = 1,
     /// They entered from a queue, with a proof that costs little.
-    Queued,
+    Queued = 2,
     /// They entered from a queue, with a proof that a tout cannot get by the hundred.
-    Proven,
+    Proven = 3,
 }
 
 impl Origin {

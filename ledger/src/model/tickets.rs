@@ -107,10 +107,10 @@ impl EntryTerms {
 pub enum Direction {
     /// Entering.
     #[n(0)]
-    In,
+    In = 0,
     /// Leaving.
     #[n(1)]
-    Out,
+    Out = 1,
 }
 
 /// The content of a ticket's code.
@@ -276,37 +276,37 @@ pub enum TicketAction {
 pub enum ScanReason {
     /// The code was not issued by this cluster, or was altered.
     #[n(0)]
-    BadCode,
+    BadCode = 0,
     /// The code is valid, but for another event.
     #[n(1)]
-    WrongEvent,
+    WrongEvent = 1,
     /// No such ticket was issued.
     #[n(2)]
-    UnknownTicket,
+    UnknownTicket = 2,
     /// The ticket was refunded or cancelled.
     #[n(3)]
-    Void,
+    Void = 3,
     /// The code is outdated because the ticket was transferred, or the ticket is offered to another person.
     #[n(4)]
-    Transferred,
+    Transferred = 4,
     /// The doors are closed.
     #[n(5)]
-    OutsideDoors,
+    OutsideDoors = 5,
     /// The ticket has admitted as often as it may, or its holder is inside.
     #[n(6)]
-    AlreadyUsed,
+    AlreadyUsed = 6,
     /// The holder has left, and the event does not allow re-entry.
     #[n(7)]
-    NoReentry,
+    NoReentry = 7,
     /// An exit scan, but the holder is not inside.
     #[n(8)]
-    NotInside,
+    NotInside = 8,
     /// The scan was uploaded after its gate was closed, or its account removed. The device may be lost, so its date proves nothing.
     #[n(9)]
-    GateRemoved,
+    GateRemoved = 9,
     /// The uploaded scan is dated in the future.
     #[n(10)]
-    FutureTime,
+    FutureTime = 10,
 }
 
 /// The last scan of a ticket.

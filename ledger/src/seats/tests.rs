@@ -29,7 +29,7 @@ use crate::money::Currency;
 use crate::outcome::{HoldInfo, Rejection, SeatOutcome};
 use crate::states::RefundState;
 use crate::states::{HoldState, SaleState};
-use crate::testing::checks::{check_round_trips, frames, restore};
+use crate::testing::checks::{apply_recorded, check_round_trips, frames, restore};
 use crate::time::{Millis, Now, Steady, Timestamp};
 
 mod audited;
@@ -194,7 +194,7 @@ fn ledger_after_steps(count: usize) -> SeatLedger {
     let mut ledger = SeatLedger::default();
     ledger.set_request_limit(1000);
     for (number, command) in (1_u64..).zip(scenario()).take(count) {
-        let reply = ledger.apply(Timestamp(number * 1_000_000), &command, &mut Vec::new());
+        let reply = apply_recorded(&mut ledger, Timestamp(number * 1_000_000), &command, &mut Vec::new());
         let refused = matches!(reply.outcome, SeatOutcome::Rejected(_));
         assert_eq!(refused, REFUSED.contains(&number), "{number} {command:?}: {reply:?}");
         assert_eq!(ledger.check_invariants(), Ok(()));
@@ -205,7 +205,7 @@ fn ledger_after_steps(count: usize) -> SeatLedger {
 /// Applies commands that must all be accepted, the first at second `first`, then one every `step` seconds. Returns their outcomes.
 fn accept(ledger: &mut SeatLedger, first: u64, step: usize, commands: impl IntoIterator<Item = SeatCommand>) -> Vec<SeatOutcome> {
     let apply = |(second, command): (u64, SeatCommand)| {
-        let outcome = ledger.apply(Timestamp(second * 1_000_000), &command, &mut Vec::new()).outcome;
+        let outcome = apply_recorded(ledger, Timestamp(second * 1_000_000), &command, &mut Vec::new()).outcome;
         assert!(!matches!(outcome, SeatOutcome::Rejected(_)), "{command:?}: {outcome:?}");
         assert_eq!(ledger.check_invariants(), Ok(()), "after {command:?}");
         outcome

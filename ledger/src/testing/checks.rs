@@ -3,6 +3,7 @@
 //! With `UPDATE_SEEDS` set, the round trips also write their bytes to `fuzz/ledger-seeds.txt`.
 
 use alloc::format;
+use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt::Debug;
 use std::sync::Mutex;
@@ -10,6 +11,7 @@ use std::{env, fs};
 
 use crate::ids::Hex;
 use crate::machine::Machine;
+use crate::model::change::Change;
 use crate::outcome::Reply;
 use crate::time::Timestamp;
 
@@ -29,11 +31,30 @@ pub(crate) fn restore<M: Machine>(ledger: &M) -> M {
     copy
 }
 
+/// Applies a command. With `FREEZE_CORPUS` set, also prints it for `scripts/freeze-corpus`.
+pub(crate) fn apply_recorded<M: Machine>(
+    ledger: &mut M,
+    at: Timestamp,
+    command: &M::Command,
+    changes: &mut Vec<Change>,
+) -> Reply<M::Outcome> {
+    if env::var_os("FREEZE_CORPUS").is_some() {
+        let is_first = ledger.digest() == M::default().digest();
+        std::println!("record {} {is_first} {} {}", machine_name::<M>(), at.0, Hex(&M::encode_command(command)));
+    }
+    ledger.apply(at, command, changes)
+}
+
+/// `seat`, `account` or `catalog`.
+fn machine_name<M>() -> String {
+    core::any::type_name::<M>().rsplit("::").next().unwrap().replace("Ledger", "").to_lowercase()
+}
+
 /// A new ledger after these commands, one each microsecond.
 pub(crate) fn ledger_after<M: Machine>(commands: &[M::Command]) -> M {
     let mut ledger = M::default();
     for (at, command) in (1..).zip(commands) {
-        ledger.apply(Timestamp(at), command, &mut Vec::new());
+        apply_recorded(&mut ledger, Timestamp(at), command, &mut Vec::new());
         ledger.check_invariants().unwrap();
     }
     ledger
@@ -44,7 +65,7 @@ pub(crate) fn check_round_trips<M>(name: &str, commands: &[M::Command], outcomes
 where
     M: Machine<Command: Debug + PartialEq, Outcome: Clone + Debug + PartialEq>,
 {
-    let machine = core::any::type_name::<M>().rsplit("::").next().unwrap().replace("Ledger", "").to_lowercase();
+    let machine = machine_name::<M>();
     write_seeds(&format!("{machine}_command"), name, commands.iter().map(encode_command::<M>).collect());
     let replies = outcomes.iter().enumerate().map(|(number, outcome)| Reply { outcome: outcome.clone(), replayed: number % 2 == 1 });
     write_seeds(&format!("{machine}_reply"), name, replies.map(|reply| encode_reply::<M>(&reply)).collect());

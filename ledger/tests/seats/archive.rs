@@ -22,7 +22,7 @@ const LONG: Millis = Millis::from_mins(8 * 24 * 60);
 
 fn apply(ledger: &mut SeatLedger, command: &SeatCommand) -> Reply<SeatOutcome> {
     assert_eq!(&SeatLedger::decode_command(&SeatLedger::encode_command(command)).unwrap(), command);
-    let reply = ledger.apply(ledger.at(), command, &mut Vec::new());
+    let reply = house::apply_recorded(ledger, ledger.at(), command, &mut Vec::new());
     assert_eq!(ledger.check_invariants(), Ok(()), "after {command:?}");
     reply
 }

@@ -7,13 +7,14 @@
 //! The rows are centred, one behind the other, a metre apart. The focal point is in front of the first row.
 
 use boxoffice_ledger::command::{Audited, BlobChunk, PaymentCommand, RefundPolicy, RefundWho, SaleAction, SaleTerms, SeatCommand};
-use boxoffice_ledger::ids::{EventId, PlanHash, Request, RequestId, Slot, UserId};
+use boxoffice_ledger::ids::{EventId, Hex, PlanHash, Request, RequestId, Slot, UserId};
 use boxoffice_ledger::machine::Machine;
+use boxoffice_ledger::model::change::Change;
 use boxoffice_ledger::model::plan::encode_plan;
 use boxoffice_ledger::model::plan::{Area, Level, LevelIndex, Plan, Point, Row, Seat, SeatKind, Section};
 use boxoffice_ledger::model::tickets::TicketAction;
 use boxoffice_ledger::money::Currency;
-use boxoffice_ledger::outcome::SeatOutcome;
+use boxoffice_ledger::outcome::{Reply, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::time::Timestamp;
 
@@ -89,11 +90,20 @@ pub fn provision(plan: &Plan, terms: &SaleTerms) -> Vec<SeatCommand> {
     chunks.chain([SeatCommand::CreateEvent { event: event(), plan: hash, terms: terms.clone() }]).collect()
 }
 
+/// Applies a command. With `FREEZE_CORPUS` set, also prints it for `scripts/freeze-corpus`.
+pub fn apply_recorded(ledger: &mut SeatLedger, at: Timestamp, command: &SeatCommand, changes: &mut Vec<Change>) -> Reply<SeatOutcome> {
+    if std::env::var_os("FREEZE_CORPUS").is_some() {
+        let is_first = ledger.digest() == SeatLedger::default().digest();
+        println!("record seat {is_first} {} {}", at.0, Hex(&SeatLedger::encode_command(command)));
+    }
+    ledger.apply(at, command, changes)
+}
+
 /// A ledger with an event on this plan that is not on sale yet.
 pub fn published(plan: &Plan, terms: &SaleTerms) -> SeatLedger {
     let mut ledger = SeatLedger::default();
     for command in provision(plan, terms) {
-        let reply = ledger.apply(START, &command, &mut Vec::new());
+        let reply = apply_recorded(&mut ledger, START, &command, &mut Vec::new());
         assert_eq!(reply.outcome, SeatOutcome::Done);
     }
     ledger
@@ -103,7 +113,7 @@ pub fn published(plan: &Plan, terms: &SaleTerms) -> SeatLedger {
 pub fn on_sale(plan: &Plan, terms: &SaleTerms) -> SeatLedger {
     let mut ledger = published(plan, terms);
     let request = Request { id: RequestId(u128::MAX), fingerprint: 0 };
-    ledger.apply(START, &SeatCommand::SetSale { request, event: event(), action: SaleAction::Open }, &mut Vec::new());
+    apply_recorded(&mut ledger, START, &SeatCommand::SetSale { request, event: event(), action: SaleAction::Open }, &mut Vec::new());
     ledger
 }
 

@@ -33,7 +33,7 @@ use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::{EventSale, SeatLedger};
 use boxoffice_ledger::time::{Millis, Timestamp};
 
-use crate::house::{SLOT, START, audited, event};
+use crate::house::{SLOT, START, apply_recorded, audited, event};
 use crate::{price, promo, queue, render, staff};
 
 #[derive(Clone)]
@@ -147,7 +147,7 @@ impl Script {
         self.changes.clear();
         let bytes = SeatLedger::encode_command(&command);
         assert_eq!(SeatLedger::decode_command(&bytes), Ok(command.clone()));
-        let reply = self.ledger.apply(self.at, &command, &mut self.changes);
+        let reply = apply_recorded(&mut self.ledger, self.at, &command, &mut self.changes);
         assert_eq!(SeatLedger::decode_reply(&SeatLedger::encode_reply(&reply)), Ok(reply.clone()));
         self.ledger.check_invariants().unwrap_or_else(|what| panic!("after {line:?}: {what}"));
         self.outcome = reply.outcome.clone();

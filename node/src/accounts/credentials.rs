@@ -11,27 +11,27 @@ use boxoffice_ledger::model::origin::Origin;
 
 use crate::new_id;
 
-/// The purpose of a credential. It is valid for no other. The MAC covers the number of the kind, so add new ones at the end.
+/// The purpose of a credential. It is valid for no other. The MAC covers the number of the kind, so numbers never change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
     /// A refresh token of a session.
-    Refresh,
+    Refresh = 0,
     /// An API key.
-    Key,
+    Key = 1,
     /// A link to set a password.
-    Reset,
+    Reset = 2,
     /// A link to confirm a new e-mail address.
-    Email,
+    Email = 3,
     /// A link to a guest's tickets.
-    Guest,
+    Guest = 4,
     /// The token with which a node joins; names the admin who invited it.
-    Join,
+    Join = 5,
     /// A link that proves access to the mailbox of an address. Names no account.
-    Address,
+    Address = 6,
     /// Part of the device cookie: proves that the account has logged in on this device. Its object is the account's version at that time.
-    Device,
+    Device = 7,
     /// A link that undoes a change of the e-mail address. Its object identifies the change.
-    Undo,
+    Undo = 8,
 }
 
 /// The subject of a credential.

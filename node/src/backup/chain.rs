@@ -217,12 +217,12 @@ async fn put_base(
 }
 
 impl Chain {
-    /// Opens an existing backup to extend it; `None` if it belongs to another cluster, or the secret has changed since.
+    /// Opens an existing backup to extend it; `None` if it belongs to another cluster, has an older format, or the secret has changed.
     ///
     /// # Errors
     /// When it cannot be read or is damaged.
     pub async fn resume(target: &Target, about: &ClusterInfo, stored: &Stored, mib_per_second: u32) -> anyhow::Result<Option<Self>> {
-        if stored.cluster_info() != *about {
+        if stored.cluster_info() != *about || stored.manifest.version != VERSION {
             return Ok(None);
         }
         let mut head = stored.head.clone();

@@ -3,8 +3,10 @@
 use boxoffice_raft::time::stamp::{Stamp, is_ahead};
 use prost::Message;
 
-/// The only format that is written and read. It includes the encodings of the ledger.
+/// The format that is written. Raise it when an object gets a layout that older builds cannot read, and keep reading the old layout.
 pub const VERSION: u32 = 7;
+/// The oldest format that is read: that of the first release.
+pub const OLDEST_VERSION: u32 = 7;
 
 /// The start of a backup: the cluster and its snapshots.
 #[derive(Clone, PartialEq, Message)]

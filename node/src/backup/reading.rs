@@ -11,7 +11,7 @@ use bytes::Bytes;
 use prost::Message;
 
 use super::chain::ClusterInfo;
-use super::format::{BaseNote, Entries, Head, Manifest, Round, VERSION, name};
+use super::format::{BaseNote, Entries, Head, Manifest, OLDEST_VERSION, Round, VERSION, name};
 use super::restore::format_time;
 use super::seal::ObjectReader;
 use super::target::Target;
@@ -37,14 +37,12 @@ impl Stored {
     /// Opens a backup.
     ///
     /// # Errors
-    /// When it does not exist, its manifest is damaged, or it has another version.
+    /// When it does not exist, its manifest is damaged, or this version cannot read its format.
     pub async fn open(target: &Target, backup: BackupId) -> anyhow::Result<Self> {
         let manifest: Manifest = read_one(target, &name::manifest(backup)).await?;
-        let version = manifest.version;
-        ensure!(
-            version == VERSION,
-            "{backup} has format {version}, but this version supports only format {VERSION}: restore it with the version that created it"
-        );
+        let (version, program) = (manifest.version, &manifest.program);
+        ensure!(version <= VERSION, "{backup} has format {version}, which is too new for this version: install {program} or newer");
+        ensure!(version >= OLDEST_VERSION, "{backup} has format {version}, which is too old for this version: restore it with {program}");
         ensure!(manifest.backup == backup.to_string(), "the manifest of {backup} belongs to {}", manifest.backup);
         let cluster_id = target.cluster_id();
         ensure!(manifest.cluster_id == cluster_id.to_wire(), "{backup} is in the folder of cluster {cluster_id}, but belongs to another");

@@ -24,7 +24,7 @@ use prost::Message;
 use tokio::time::Instant;
 
 use super::chain::{self, Chain, ClusterInfo, Cut, GroupHistory, Reading};
-use super::format::{Manifest, VERSION, name};
+use super::format::{Manifest, OLDEST_VERSION, VERSION, name};
 use super::reading::{Stored, list};
 use super::replay::{Replayed, Summary};
 use super::seal::Key;
@@ -208,11 +208,12 @@ async fn a_backup_replays_to_the_state_at_any_time() {
 #[tokio::test]
 async fn a_backup_of_another_format_is_refused() {
     let (target, place) = (Target::in_memory(None), name::manifest(id(1)));
-    for version in [VERSION - 1, VERSION + 1] {
-        let (bytes, _) = super::seal::object(&place, None, [Manifest { version, ..Manifest::default() }.encode_to_vec()]).unwrap();
+    for (version, advice) in [(OLDEST_VERSION - 1, "restore it with 1.2.3"), (VERSION + 1, "install 1.2.3 or newer")] {
+        let manifest = Manifest { version, program: "1.2.3".into(), ..Manifest::default() };
+        let (bytes, _) = super::seal::object(&place, None, [manifest.encode_to_vec()]).unwrap();
         target.put(&place, bytes).await.unwrap();
         let refusal = Stored::open(&target, id(1)).await.err().unwrap().to_string();
-        assert!(refusal.contains(&format!("has format {version}")) && refusal.ends_with("the version that created it"), "{refusal}");
+        assert!(refusal.contains(&format!("has format {version}")) && refusal.ends_with(advice), "{refusal}");
     }
 }
 

@@ -45,6 +45,20 @@ mod tests {
 
     const EXAMPLE: &str = include_str!("../../../cluster-config/examples/three-nodes.toml");
 
+    /// If one changed, the first upgraded node would never get ready. If a `Debug` text has changed, write out the old one above.
+    #[test]
+    fn essential_fingerprints_are_the_same_in_every_version() {
+        let mut config = Config::parse(EXAMPLE).unwrap();
+        let secret = format!("[{}]", ["1"; 32].join(", "));
+        for provider in ["None", "Sandbox", "Stripe"] {
+            config.payment.provider = provider.to_lowercase().try_into().unwrap();
+            let provider = format!("{provider} Some(\"https://api.stripe.com\")");
+            for (name, text) in ESSENTIAL.into_iter().zip(["GroupCounts { events: 8, users: 4 }", provider.as_str(), secret.as_str()]) {
+                assert_eq!(fingerprints(&config, &[1; 32])[name], fingerprint(name, text), "{name}");
+            }
+        }
+    }
+
     #[test]
     fn nodes_of_one_cluster_agree_and_a_different_secret_is_detected() {
         let [one, two] = [EXAMPLE, &EXAMPLE.replacen("node = 1", "node = 2", 1)].map(|text| Config::parse(text).unwrap());

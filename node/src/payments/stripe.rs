@@ -5,6 +5,7 @@
 //! `docs/payments.md` lists the behaviour of Stripe that this relies on.
 
 mod amounts;
+pub mod checklist;
 mod descriptions;
 mod events;
 mod reading;
@@ -138,7 +139,10 @@ impl StripeProvider {
     async fn all_of(&self, path: &str, reference: &str) -> Result<Vec<Value>, NoResponse> {
         let (mut all, mut after) = (Vec::new(), None);
         for _ in 0..PAGES_MAX {
-            let page = self.wire.list(path, &[("payment_intent", reference)], after.as_deref()).await?.ok_or(NoResponse)?;
+            let Some(page) = self.wire.list(path, &[("payment_intent", reference)], after.as_deref()).await? else {
+                // A payment that was made with earlier keys has none here. So its refund is refused, and does not wait for ever.
+                return if self.intent(reference).await?.is_none() { Ok(Vec::new()) } else { Err(NoResponse) };
+            };
             all.extend(page.objects);
             after = page.next;
             if after.is_none() {

@@ -78,6 +78,15 @@ pub fn is_prepared(disk: &dyn Disk, dir: &Path) -> bool {
     disk.exists(&dir.join(BOOK_FILE))
 }
 
+/// Checks that a build which supports feature levels up to `known` may use a data directory. It only reads.
+///
+/// # Errors
+/// What the operator has to do, if not. A damaged book is reported when it is opened.
+pub fn check_level(disk: &dyn Disk, dir: &Path, known: u32) -> Result<(), String> {
+    let book = read_checked(disk, &dir.join(BOOK_FILE)).ok().and_then(|bytes| proto::PeerBook::decode(bytes.as_slice()).ok());
+    book.map_or(Ok(()), |book| super::builds::check(known, book.level))
+}
+
 impl From<&AddressBook> for proto::PeerBook {
     fn from(book: &AddressBook) -> Self {
         let line = |(node, address): (&NodeId, &String)| proto::PeerAddress {

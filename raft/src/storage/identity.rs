@@ -18,9 +18,12 @@ use crate::env::Random;
 use crate::error::StartError;
 use crate::proto;
 
-/// The format of the whole data directory. Raise it, and the format of backups, when a change makes existing data unreadable. After the
-/// first tagged release, feature levels take its place.
+/// The format of the whole data directory. Raise it when a file gets a layout that older builds cannot read, and keep reading the old
+/// layout. A start records it before it opens the log, so older builds refuse the directory from then on. Commands and records have
+/// feature levels instead.
 const FORMAT: u32 = 8;
+/// The oldest format that this build reads: that of the first release.
+const OLDEST_FORMAT: u32 = 8;
 
 /// One start of one node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -67,7 +70,7 @@ impl Identity {
     /// Claims the data directory for this node and counts the start. Durable when this returns.
     ///
     /// # Errors
-    /// `ForeignData` if the directory belongs to another node, cluster or shard, `Format` if it has another format,
+    /// `ForeignData` if the directory belongs to another node, cluster or shard, `NewerFormat` or `OlderFormat`,
     /// `DamagedIdentity` if its identity cannot be read.
     pub fn claim(
         disk: &Arc<dyn Disk>,
@@ -189,17 +192,21 @@ pub fn owner(disk: &dyn Disk, dir: &Path) -> io::Result<Owner> {
     })
 }
 
-/// Refuses a data directory in another format. It only reads, so call it before anything else opens the directory.
+/// Refuses a data directory in a format that this build cannot read. It only reads, so call it before anything else opens the directory.
 ///
 /// # Errors
-/// Only `Format`. A missing or damaged identity is reported when the directory is claimed.
+/// `NewerFormat` or `OlderFormat`. A missing or damaged identity is reported when the directory is claimed.
 pub fn check_format(disk: &dyn Disk, dir: &Path) -> Result<(), StartError> {
     let bytes = read_checked(disk, &dir.join(IDENTITY_FILE)).ok();
     bytes.and_then(|bytes| proto::Identity::decode(bytes.as_slice()).ok()).as_ref().map_or(Ok(()), check_identity)
 }
 
 fn check_identity(identity: &proto::Identity) -> Result<(), StartError> {
-    if identity.format == FORMAT { Ok(()) } else { Err(StartError::Format { found: identity.format, known: FORMAT }) }
+    match identity.format {
+        found if found > FORMAT => Err(StartError::NewerFormat { found, newest: FORMAT }),
+        found if found < OLDEST_FORMAT => Err(StartError::OlderFormat { found, oldest: OLDEST_FORMAT }),
+        _ => Ok(()),
+    }
 }
 
 #[cfg(test)]
@@ -254,16 +261,13 @@ mod tests {
 
     #[test]
     fn a_directory_of_another_format_is_refused_and_left_as_it_is() {
-        for format in [FORMAT - 1, FORMAT + 1] {
+        for (format, advice) in [(OLDEST_FORMAT - 1, "run the version that wrote it"), (FORMAT + 1, "install a newer version")] {
             let dir = tempfile::tempdir().unwrap();
             assert!(check_format(&RealDisk, dir.path()).is_ok(), "an empty directory has no format");
             let other = proto::Identity { cluster: "a".into(), node: 1, boot: 3, format, ..Default::default() }.encode_to_vec();
             write_checked(&RealDisk, dir.path(), IDENTITY_FILE, &other).unwrap();
-            let expected = format!(
-                "the data directory has format {format}, but this version supports only format {FORMAT}: run the version that wrote it, or \
-                 move it away to start with an empty one"
-            );
-            assert_eq!(check_format(&RealDisk, dir.path()).unwrap_err().to_string(), expected);
+            let expected = check_format(&RealDisk, dir.path()).unwrap_err().to_string();
+            assert!(expected.contains(&format!("has format {format}")) && expected.contains(advice), "{expected}");
             assert_eq!(claim(dir.path(), "a", 1).err().unwrap().to_string(), expected);
             assert_eq!(owner(&RealDisk, dir.path()).err().unwrap().to_string(), expected);
             assert_eq!(read_checked(&RealDisk, &dir.path().join(IDENTITY_FILE)).unwrap(), other);

@@ -86,7 +86,7 @@ fn wipe(cluster: &Cluster) {
 }
 
 /// The content of all files below a directory.
-fn files_in(dir: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
+pub fn files_in(dir: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
     let paths = fs::read_dir(dir).expect("it is there").map(|entry| entry.expect("an entry").path());
     let content = |path: PathBuf| if path.is_dir() { files_in(&path) } else { [(path.clone(), fs::read(path).expect("a file"))].into() };
     paths.flat_map(content).collect()

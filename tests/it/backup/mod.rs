@@ -2,7 +2,7 @@
 //! end of the backup, or from just before a mistake. Payments after the cut are refunded before sales open again.
 
 mod bucket;
-mod clusters;
+pub mod clusters;
 mod drill;
 mod shards;
 

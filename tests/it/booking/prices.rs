@@ -209,7 +209,7 @@ async fn a_sale_with_demand_pricing_can_be_verified_and_replayed() {
     let token = cluster.new_token(Role::Operator).token;
     for node in [1, 2] {
         let (text, content) =
-            run(&[&["replay", "--group", &group, "--compare", &cluster.url(node), "--token", &token], &files[..]].concat());
+            run(&[&["replay", "--group", &group, "--compare", "--endpoint", &cluster.url(node), "--token", &token], &files[..]].concat());
         let replayed: Value = serde_json::from_str(&text).unwrap_or_else(|error| panic!("{error}: {text}"));
         assert!(content && replayed["compared"]["same"] == true && replayed["holds"]["sold"] == sold["sold"], "{replayed}");
     }

@@ -35,8 +35,20 @@ fn a_command_connects_to_the_selected_context() {
     // An explicit endpoint overrides the current context, and does not get its token.
     let direct = Caller { endpoint: cluster().url(3), ..caller.clone() };
     direct.refused(5, &looked);
-    let both = direct.refused(2, &[&looked[..], &["--context", "arena"]].concat());
-    assert!(both.contains("--context") && both.contains("--endpoint"), "{both}");
+
+    // Exit code 5 means that the token is missing or the customer's.
+    caller.ok(&["context", "use", "gone"]);
+    let (config, url) = (cluster().config(1).display().to_string(), cluster().url(3));
+    let (file, customer) = (("BOXOFFICE_CONFIG", config.as_str()), ("BOXOFFICE_TOKEN", other.token.as_str()));
+    let code = |variables: &[(&str, &str)], options: &[&str]| caller.run_with(variables, &[&looked[..], options].concat()).code;
+    assert_eq!(code(&[("BOXOFFICE_ENDPOINT", "http://127.0.0.1:1"), customer], &["--config", &config]), 0);
+    assert_eq!(code(&[("BOXOFFICE_ENDPOINT", "http://127.0.0.1:1")], &["--context", "arena"]), 0);
+    assert_eq!([code(&[file], &[]), code(&[file, customer], &[]), code(&[file], &["--endpoint", &url])], [0, 5, 5]);
+    assert_eq!(code(&[("BOXOFFICE_CONFIG", "missing.toml"), ("BOXOFFICE_CONTEXT", "arena")], &[]), 0);
+    for (option, value, expected) in [("--endpoint", url.as_str(), 0), ("--token", other.token.as_str(), 5), ("--context", "arena", 2)] {
+        assert_eq!(code(&[], &["--config", &config, option, value]), expected, "{option}");
+    }
+    caller.ok(&["context", "use", "arena"]);
 
     let unknown = caller.refused(1, &["cluster", "members", "--context", "hall"]);
     assert!(unknown.contains("arena, gone") && unknown.contains("boxoffice context set hall"), "{unknown}");

@@ -40,7 +40,7 @@ async fn the_files_of_a_stopped_node_match_the_cluster() {
     let index = last["index"].to_string();
 
     let mut asked = words(&["replay", "-o", "json"]);
-    asked.extend(["--group", &group, "--until", &index, "--compare", &cluster.url(1)].map(str::to_owned));
+    asked.extend(["--group", &group, "--until", &index, "--compare", "--endpoint", &cluster.url(1)].map(str::to_owned));
     let compared = run(asked.clone());
     let result: Value = serde_json::from_str(&compared.out).unwrap_or_else(|error| panic!("{error}: {}{}", compared.out, compared.err));
     assert_eq!((compared.code, &result["compared"]["same"], &result["holds"]["sold"]), (0, &Value::Bool(true), &1.into()), "{result:#}");

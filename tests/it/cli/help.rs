@@ -3,6 +3,11 @@
 use super::run::Caller;
 use super::snapshot::same;
 
+/// The commands that need no running cluster, and those that cannot use an access token: a node joins with a join token, and the load
+/// generators sign one for each buyer.
+const WITHOUT_CONNECTION: &str = "dev,serve,sandbox-provider,token,secret,config,openapi,context,completions,man,exit-codes,version,\
+    check stripe,cluster init,cluster cert,backup list,backup verify,backup restore,user admin-link,price simulate,cluster join,bench,rush";
+
 /// The names in the list of commands.
 fn commands(help: &str) -> Vec<String> {
     let list = help.lines().skip_while(|line| *line != "Commands:").skip(1).take_while(|line| !line.is_empty());
@@ -28,13 +33,16 @@ fn append_flags(path: &[String], text: &mut String) {
     let plain = ["secret", "openapi", "exit-codes"];
     let has_example = help.contains("Example") || path.last().is_some_and(|name| plain.contains(&name.as_str()));
     assert!(!below.is_empty() || has_example, "boxoffice {} has no example", path.join(" "));
+    let is_exempt = WITHOUT_CONNECTION.split(',').any(|name| format!("{} ", path.join(" ")).starts_with(&format!("{name} ")));
+    let connects = line.join(" ").contains("--endpoint --context --config --token");
+    assert!(!below.is_empty() || connects != is_exempt, "{path:?}: flatten `Connection`, or list it in WITHOUT_CONNECTION");
     for name in below {
         append_flags(&[path, &[name]].concat(), text);
     }
 }
 
 #[test]
-fn every_command_has_help_with_an_example() {
+fn every_command_has_an_example_and_finds_its_cluster_in_the_same_way() {
     let first = Caller::default().ok(&["--help"]);
     same("help", &first);
     let mut text = String::new();

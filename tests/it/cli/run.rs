@@ -27,6 +27,11 @@ pub struct Done {
 impl Caller {
     /// Runs `boxoffice` with these arguments.
     pub fn run(&self, words: &[&str]) -> Done {
+        self.run_with(&[], words)
+    }
+
+    /// Runs `boxoffice` with these additional variables.
+    pub fn run_with(&self, variables: &[(&str, &str)], words: &[&str]) -> Done {
         let mut command = Command::new(binary::boxoffice());
         command.args(words).stdin(Stdio::null()).env("COLUMNS", "100").env("NO_COLOR", "1");
         for (name, value) in [("BOXOFFICE_ENDPOINT", &self.endpoint), ("BOXOFFICE_TOKEN", &self.token)] {
@@ -38,7 +43,7 @@ impl Caller {
         }
         command.env_remove("BOXOFFICE_CONFIG").env_remove("BOXOFFICE_CONTEXT");
         let contexts = if self.contexts.is_empty() { "/nowhere/contexts.toml" } else { &self.contexts };
-        command.env("BOXOFFICE_CONTEXTS", contexts);
+        command.env("BOXOFFICE_CONTEXTS", contexts).envs(variables.iter().copied());
         let output = command.output().expect("the command can be run");
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
         Done { code: output.status.code().unwrap_or(-1), out: text(&output.stdout), err: text(&output.stderr) }

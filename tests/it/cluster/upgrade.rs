@@ -1,17 +1,22 @@
-//! A rolling upgrade, during sales, to a build with a new command, a new field and a changed rule. None of them is used until all nodes
-//! support them, and then every node uses all of them.
+//! Rolling upgrades during sales: from an earlier binary to this one, and from this one to a build with a new command, a new field and a
+//! changed rule. None of those is used until all nodes support them, and then every node uses all of them.
 
+use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
+use boxoffice_cluster_config::file::Config;
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::budget::{Load, permit};
-use boxoffice_tests::check;
-use boxoffice_tests::cluster::Cluster;
+use boxoffice_tests::cluster::{Cluster, Options};
 use boxoffice_tests::http::{Client, TIMEOUT, new_key};
 use boxoffice_tests::shop::{self, Terms};
+use boxoffice_tests::{binary, check};
 use serde_json::json;
+use tokio::runtime::Runtime;
 
 use super::rolling::buy_on;
+use crate::archive;
+use crate::backup::clusters::files_in;
 use crate::shared::own_cluster;
 
 const SEATS: u32 = 4_000;
@@ -93,24 +98,94 @@ impl Stage<'_> {
     }
 }
 
-#[test]
-fn new_features_are_used_once_all_nodes_support_them() {
-    let _permit = permit(Load::Heavy);
-    let cluster = own_cluster();
-    let runtime = tokio::runtime::Runtime::new().expect("a runtime");
-    let coordinator = cluster.client(1, Role::Coordinator);
-    let event = runtime.block_on(shop::put_on_sale(&coordinator, &Terms::free(SEATS)));
-    let own = runtime.block_on(shop::put_on_sale(&coordinator, &Terms { per_user_limit: LIMIT, ..Terms::free(SEATS) }));
-    let stage = Stage { cluster: &cluster, coordinator, own };
+/// Runs `steps` while a buyer buys at all nodes. Its argument waits for three more purchases. Afterwards, exactly the seats that were
+/// bought must be sold, and the replicas must agree. Returns the event.
+fn during_a_sale(cluster: &Cluster, runtime: &Runtime, steps: impl FnOnce(&dyn Fn()) + Send) -> String {
+    let event = runtime.block_on(shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(SEATS)));
     let (enough, bought) = (AtomicBool::new(false), AtomicU64::new(0));
     let progress = || {
         let wanted = bought.load(Ordering::Relaxed) + 3;
         runtime.block_on(shop::eventually("purchases", TIMEOUT, async || (bought.load(Ordering::Relaxed) >= wanted).then_some(())));
     };
     std::thread::scope(|scope| {
-        let buyer = scope.spawn(|| {
-            tokio::runtime::Runtime::new().expect("a runtime").block_on(buy_on(&cluster, &event, &enough, &bought));
-        });
+        let buyer = scope.spawn(|| Runtime::new().expect("a runtime").block_on(buy_on(cluster, &event, &enough, &bought)));
+        let done = scope.spawn(|| steps(&progress)).join();
+        enough.store(true, Ordering::Relaxed);
+        buyer.join().expect("every purchase ends well");
+        done.expect("every step ends well");
+    });
+    runtime.block_on(check::replicas_agree(cluster)).expect("replicas agree");
+    for node in 1..=cluster.size() {
+        assert!(!cluster.log(node).contains("has halted"), "a group halted on node {node}");
+    }
+    let states = runtime.block_on(shop::seat_states(&cluster.anonymous_client(1), &event, SEATS));
+    assert_eq!(states.iter().filter(|state| **state != 0).count() as u64, bought.load(Ordering::Relaxed));
+    event
+}
+
+/// Removes the settings that have their default values from a configuration, because an earlier version may not know them.
+fn remove_defaults(file: &Path) {
+    let meaning = |lines: &[&str]| toml::to_string(&toml::from_str::<Config>(&lines.join("\n")).ok()?).ok();
+    let text = std::fs::read_to_string(file).expect("a configuration");
+    let mut lines: Vec<&str> = text.lines().collect();
+    let whole = meaning(&lines).expect("a valid configuration");
+    for place in (0..lines.len()).rev() {
+        let line = lines.remove(place);
+        if meaning(&lines).as_ref() != Some(&whole) {
+            lines.insert(place, line);
+        }
+    }
+    std::fs::write(file, lines.join("\n")).expect("the file can be written");
+}
+
+/// `UPGRADE_FROM` is the absolute path of the earlier binary, which needs no test hooks. Without it, this build plays both parts.
+#[test]
+#[ignore = "campaign"]
+fn an_earlier_binary_is_replaced_during_a_sale() {
+    let _permit = permit(Load::Heavy);
+    let earlier = std::env::var_os("UPGRADE_FROM").map_or_else(|| binary::boxoffice().to_owned(), PathBuf::from);
+    let mut options = Options::default();
+    (options.raft.snapshot_entries, options.raft.keep_entries) = (10, 2);
+    let (cluster, runtime) = (Cluster::prepare(options).expect("configurations are written"), Runtime::new().expect("a runtime"));
+    cluster.provider().spawn().expect("the provider starts");
+    for node in 1..=cluster.size() {
+        remove_defaults(&cluster.config(node));
+        cluster.spawn_program(node, &earlier, None).expect("the earlier binary starts");
+    }
+    cluster.bootstrap().and_then(|()| cluster.wait_ready()).expect("the cluster is ready");
+    let (staff, buyer) = (cluster.client(1, Role::Coordinator), cluster.client(2, Role::Customer));
+    let [past, priced] = [(); 2].map(|()| runtime.block_on(archive::put_on_sale(&staff)));
+    let refund = format!("/order/{}/refund", shop::id(&runtime.block_on(shop::buy(&buyer, &past, 0))));
+    runtime.block_on(archive::move_start(&staff, &past, 2));
+    let (path, key, body) = (format!("/event/{priced}/hold"), new_key(), json!({"seats": [0]}));
+    let hold = || shop::id(&runtime.block_on(staff.post_with(&path, &key, &body)).expect(201));
+    let held = hold();
+    during_a_sale(&cluster, &runtime, |progress| {
+        for node in 1..=cluster.size() {
+            runtime.block_on(archive::archive(&cluster, &past));
+            progress();
+            cluster.stop(node).expect("it stops in order");
+            progress();
+            cluster.spawn(node).and_then(|()| cluster.wait_ready()).expect("this build gets ready");
+            // A late refund brings the event back from its file, on the nodes of both versions.
+            let _ = runtime.block_on(staff.post(&refund, &json!({"amount": 100}))).expect(201);
+            let _ = runtime.block_on(shop::buy(&buyer, &priced, node as u32));
+            assert_eq!(hold(), held, "a retry gets the first outcome");
+            runtime.block_on(check::replicas_agree(&cluster)).expect("both versions have the same digests");
+        }
+    });
+    cluster.json(&["check", "ledger", "-o", "json"]).expect("the invariants hold");
+}
+
+#[test]
+fn new_features_are_used_once_all_nodes_support_them() {
+    let _permit = permit(Load::Heavy);
+    let cluster = own_cluster();
+    let runtime = Runtime::new().expect("a runtime");
+    let coordinator = cluster.client(1, Role::Coordinator);
+    let own = runtime.block_on(shop::put_on_sale(&coordinator, &Terms { per_user_limit: LIMIT, ..Terms::free(SEATS) }));
+    let stage = Stage { cluster: &cluster, coordinator, own };
+    let event = during_a_sale(&cluster, &runtime, |progress| {
         for node in 1..=cluster.size() {
             runtime.block_on(stage.assert_old_level(node - 1));
             cluster.stop(node).expect("it stops in order");
@@ -121,23 +196,19 @@ fn new_features_are_used_once_all_nodes_support_them() {
         }
         runtime.block_on(stage.assert_new_level());
         progress();
-        enough.store(true, Ordering::Relaxed);
-        buyer.join().expect("every purchase ends well");
     });
-    runtime.block_on(check::replicas_agree(&cluster)).expect("replicas agree");
-    for node in 1..=cluster.size() {
-        assert!(!cluster.log(node).contains("has halted"), "a group halted on node {node}");
-    }
     the_way_back_is_closed(&cluster, &runtime, &event);
 }
 
-/// A node with the old build does not start, and the others continue.
-fn the_way_back_is_closed(cluster: &Cluster, runtime: &tokio::runtime::Runtime, event: &str) {
+/// A node with the old build does not start and leaves its data as it is, and the others continue.
+fn the_way_back_is_closed(cluster: &Cluster, runtime: &Runtime, event: &str) {
     cluster.stop(3).expect("it stops in order");
+    let before = files_in(&cluster.data_dir(3));
     cluster.install(3, false);
     cluster.spawn(3).expect("it starts");
     runtime.block_on(shop::eventually("node 3 to give up", TIMEOUT, async || cluster.has_died(3).then_some(())));
     assert!(cluster.log(3).contains("install a newer version"), "{}", cluster.log(3));
+    assert!(files_in(&cluster.data_dir(3)) == before, "the old build has changed the data");
     let free = SEATS - 1;
     let _ = runtime.block_on(shop::buy(&cluster.client(1, Role::Customer), event, free));
 }

@@ -1,7 +1,7 @@
 //! HAProxy and nginx with the files in `ops/`. Only addresses and paths are changed.
 
 use std::fs;
-use std::net::TcpStream;
+use std::net::{TcpListener, TcpStream};
 use std::path::PathBuf;
 use std::process::Command;
 
@@ -43,14 +43,19 @@ impl Balancer {
         issuer.make_node(1, &["127.0.0.1".into()], Validity::days(2), Existing::Keep).expect("a certificate");
         let (own, certificate) = (issuer.node(1).own, format!("{dir}/tickets.pem"));
         fs::write(&certificate, [own.certificate, own.key].map(|file| fs::read(file).expect("a file")).concat()).expect("a file");
+        let has_ipv6 = TcpListener::bind("[::1]:0").is_ok();
+        // Without IPv6, a second IPv4 address takes its place.
+        let [http6, https6] = [0, 1].map(|index| format!("{}:{}", if has_ipv6 { "[::1]" } else { "127.0.0.2" }, ports[index]));
         let mut command = Command::new(program);
         if program == "haproxy" {
-            command.arg("-db").arg("-f").arg(binary::source_tree().join("ops/haproxy.cfg"));
-            command.envs([("HTTP", &http), ("HTTPS", &https), ("CERTIFICATE", &certificate)]).env("UNPRIVILEGED", "1");
+            let site = replace(&shipped("ops/haproxy.cfg"), ":80,[::]:80", &format!("{http},{http6}"));
+            fs::write(format!("{dir}/haproxy.cfg"), replace(&site, ":443,[::]:443", &format!("{https},{https6}"))).expect("a file");
+            command.args(["-db", "-f", &format!("{dir}/haproxy.cfg")]).env("CERTIFICATE", &certificate).env("UNPRIVILEGED", "1");
             command.envs(["NODE1", "NODE2", "NODE3"].into_iter().zip(nodes));
         } else {
             let mut site = replace(&shipped("ops/nginx.conf"), "listen 80", &format!("listen {http}"));
             site = replace(&site, "listen 443", &format!("listen {https}"));
+            site = replace(&replace(&site, "[::]:80", &http6), "[::]:443", &https6);
             for path in ["/etc/nginx", "/var/lib/nginx", "/run"] {
                 site = replace(&site, path, &dir);
             }
@@ -63,7 +68,7 @@ impl Balancer {
         let mut daemon = Daemon::start(command, &folder.path().join("log"));
         wait_until("the balancer to listen", || {
             daemon.assert_running();
-            TcpStream::connect(&https).is_ok()
+            [&https, &https6].iter().all(|address| TcpStream::connect(address.as_str()).is_ok())
         });
         Self { daemon, http, https, ca: issuer.ca().certificate, _folder: folder }
     }

@@ -58,7 +58,7 @@ async fn the_production_guide_leads_to_a_sold_ticket() {
         fs::write(folder.join(name), secret).expect("a file");
     }
     let balancer = Balancer::start("haproxy", &nodes);
-    let [init, bootstrap, admin_link, doctor] = commands().try_into().expect("the guide has these commands");
+    let [init, bootstrap, admin_link, doctor, status, schedule, payments] = commands().try_into().expect("the guide has these commands");
 
     output(&mut shell(folder, &local_init(&init, &nodes, [&balancer.url(), &mail.url(), &provider.url(), &s3])));
     let daemons = [1, 2, 3].map(|node| {
@@ -89,9 +89,11 @@ async fn the_production_guide_leads_to_a_sold_ticket() {
         report.contains("h old").then_some(report)
     })
     .await;
-    for check in ["first sale", "mail server", "permissions", "certificates"] {
+    for check in ["first sale", "payment keys", "mail server", "permissions", "certificates"] {
         assert!(is_ok(&report, check), "{check}:\n{report}");
     }
+    // The payment may not be captured yet, which is exit code 9.
+    output(&mut shell(folder, &format!("{status}\n{schedule}\n{payments} || [ $? = 9 ]")));
     drop(daemons);
     restore_elsewhere(folder);
 }

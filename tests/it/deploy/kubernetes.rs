@@ -143,7 +143,7 @@ fn the_manifests_survive_an_update_and_a_lost_volume() {
     cluster.follow("cluster remove");
     lose_volume(&mut cluster);
     cluster.wait_until_ready(2);
-    cluster.pod(2).wait_for("BOXOFFICE_TOKEN=$(boxoffice token --role admin) boxoffice cluster members | grep -q '4 *active'");
+    cluster.pod(2).wait_for("boxoffice cluster members | grep -q '4 *active'");
     // The replacement keeps its number, and counts for the quorum.
     cluster.start(2);
     cluster.wait_until_ready(2);

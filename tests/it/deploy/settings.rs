@@ -46,6 +46,18 @@ fn the_placeholders_of_a_new_configuration_are_valid_settings() {
 }
 
 #[test]
+fn the_installer_sends_a_renewed_certificate() {
+    let folder = tempfile::tempdir_in(binary::scratch()).expect("a folder");
+    let script = r#"boxoffice cluster init --dir arena --cluster arena --node box1 --config-dir /etc/boxoffice --data-dir /var/lib/boxoffice
+        cp arena/n1/n1.pem old.pem; mkdir sent; printf '#!/bin/sh\ntar -xf - -C sent' >ssh; chmod +x ssh
+        boxoffice cluster cert renew --dir arena/certificates --cluster arena --node 1
+        PATH="$PWD:$PATH" "$SOURCE/ops/install" root@box1 arena/n1 /bin/true
+        for file in n1.pem n1.key; do cmp arena/certificates/$file sent/etc/$file; done
+        ! cmp old.pem sent/etc/n1.pem"#;
+    output(shell(folder.path(), script).env("SOURCE", binary::source_tree()));
+}
+
+#[test]
 fn the_version_names_the_commit() {
     let version = output(Command::new(binary::boxoffice()).arg("--version"));
     let git = Command::new("git").args(["rev-parse", "HEAD"]).current_dir(binary::source_tree()).output();

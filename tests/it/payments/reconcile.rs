@@ -1,6 +1,7 @@
 //! Payments and refunds recover from a crash after any step without manual work, and buyers return from their bank.
 
 mod crashes;
+mod going_live;
 mod leaders;
 mod provider_faults;
 mod refunds;

@@ -21,7 +21,7 @@ const NODE: &str = "
 ";
 
 const RAFT: &str = "
-    blocking histogram options runtime time::stamp disk state_machine log error types peers::address_book
+    blocking histogram options runtime time::stamp disk state_machine log error types peers::builds peers::address_book
     codec env entries snapshot time storage peers transport group node
 ";
 

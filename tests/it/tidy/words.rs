@@ -91,6 +91,22 @@ fn libraries_stay_in_their_crates() {
     none(&complaints);
 }
 
+/// The numbers of such an enum are stored or hashed. One that followed from a position would change when a variant is inserted.
+#[test]
+fn an_enum_with_numbers_states_all_of_them() {
+    let mut complaints = Vec::new();
+    for (path, text) in rust_files().iter().filter(|(path, _)| path.starts_with("ledger/src") || path.starts_with("node/src")) {
+        for item in text.split("\n}\n").filter_map(|item| item.rsplit_once("enum ")).map(|(_, item)| item) {
+            let variants = item.lines().filter_map(|line| line.strip_prefix("    ")).filter(|line| line.starts_with(char::is_uppercase));
+            let (numbered, others): (Vec<&str>, Vec<&str>) = variants.partition(|line| line.split(' ').nth(1) == Some("="));
+            if !numbered.is_empty() {
+                complaints.extend(others.iter().map(|variant| format!("{path}: {variant} needs the next free number")));
+            }
+        }
+    }
+    none(&complaints);
+}
+
 #[test]
 fn cluster_decisions_do_not_use_a_local_clock() {
     let mut complaints = Vec::new();

@@ -8,8 +8,10 @@ use std::time::Duration;
 
 use boxoffice_api::backend::{PaymentAmounts, PaymentRecord};
 use boxoffice_api::client::Client;
+use boxoffice_ledger::ids::OrderId;
 use boxoffice_ledger::money::{Currency, Money};
 use clap::Args;
+use jiff::Timestamp;
 use serde::Serialize;
 use serde_json::json;
 
@@ -26,6 +28,10 @@ const PAUSE: Duration = Duration::from_secs(5);
 pub struct PaymentsArgs {
     #[command(flatten)]
     connection: Connection,
+    /// When you switched from test keys to live keys, such as 2031-05-01T12:00:00Z. Earlier payments are left out, unless the provider
+    /// has them.
+    #[arg(long, value_name = "TIME")]
+    live_since: Option<Timestamp>,
     /// How to print the report.
     #[arg(short, long, value_enum, default_value_t = Output::Table)]
     output: Output,
@@ -47,6 +53,10 @@ struct Comparison {
     payments: usize,
     /// Payments that changed while they were read. They are in no other field.
     changed: usize,
+    /// Payments that `--live-since` leaves out. They are in no other field.
+    test_payments: usize,
+    /// The time of the last payment that the provider lacks, if it has only later ones.
+    keys_changed_at: Option<Timestamp>,
     /// For each currency, the sums of the ledger and of the provider.
     totals: BTreeMap<String, [PaymentAmounts; 2]>,
     differences: Vec<Difference>,
@@ -62,13 +72,13 @@ pub fn run(args: &PaymentsArgs) -> anyhow::Result<ExitCode> {
         if let Some(missing) = coverage::describe_missing(&Survey::of(&args.connection).await?.missing()) {
             anyhow::bail!("cannot read all payments: {missing}");
         }
-        let first = read(&client).await?;
+        let first = read(&client, args.live_since).await?;
         if first.differences.is_empty() {
             return anyhow::Ok(first);
         }
         eprintln!("{} payments differ, comparing again in {} s", first.differences.len(), PAUSE.as_secs());
         tokio::time::sleep(PAUSE).await;
-        Ok(read(&client).await?.confirmed_by(&first))
+        Ok(read(&client, args.live_since).await?.confirmed_by(&first))
     })?;
     let (verdict, code) = match found.differences.iter().filter(|one| !one.in_progress).count() {
         0 if found.differences.is_empty() => ("clean", ExitCode::SUCCESS),
@@ -82,16 +92,30 @@ pub fn run(args: &PaymentsArgs) -> anyhow::Result<ExitCode> {
                 found.totals.iter().map(|(currency, [ours, theirs])| json!({"currency": currency, "ledger": ours, "provider": theirs}));
             output.print_json(&json!({
                 "object": "payments_check", "clean": found.differences.is_empty(), "payments": found.payments, "changed": found.changed,
-                "totals": totals.collect::<Vec<_>>(), "differences": found.differences,
+                "totals": totals.collect::<Vec<_>>(), "differences": found.differences, "test_payments": found.test_payments,
             }));
         }
+    }
+    if let Some(at) = found.keys_changed_at.filter(|_| !found.differences.is_empty()) {
+        eprintln!("hint: the provider lacks the oldest payments. If they were all made with test keys, add --live-since {at}");
     }
     Ok(code)
 }
 
-async fn read(client: &Client) -> anyhow::Result<Comparison> {
+async fn read(client: &Client, live_since: Option<Timestamp>) -> anyhow::Result<Comparison> {
     let at_provider = client.payment_records("provider").await?;
-    Ok(compare(&client.payment_records("ledger").await?, &at_provider))
+    let mut in_ledger = client.payment_records("ledger").await?;
+    let known: BTreeSet<&str> = at_provider.iter().map(|record| record.provider_id.as_str()).collect();
+    let is_missing = |record: &PaymentRecord| !record.provider_id.is_empty() && !known.contains(record.provider_id.as_str());
+    let is_early = |record: &PaymentRecord| ordered_at(record).zip(live_since).is_some_and(|(at, since)| at <= since);
+    let test_payments = in_ledger.extract_if(.., |record| is_missing(record) && is_early(record)).count();
+    let last_missing = in_ledger.iter().filter(|record| is_missing(record)).filter_map(ordered_at).max();
+    let keys_changed_at = last_missing.filter(|last| at_provider.iter().filter_map(ordered_at).all(|at| at >= *last));
+    Ok(Comparison { test_payments, keys_changed_at, ..compare(&in_ledger, &at_provider) })
+}
+
+fn ordered_at(record: &PaymentRecord) -> Option<Timestamp> {
+    Timestamp::from_millisecond(OrderId::parse(&record.order).ok()?.made_at_ms().try_into().ok()?).ok()
 }
 
 fn compare(in_ledger: &[PaymentRecord], at_provider: &[PaymentRecord]) -> Comparison {
@@ -166,6 +190,9 @@ impl Comparison {
                 both.map(|(name, (ours, theirs))| format!("{name} {ours} in the ledger, {theirs} at the provider")).collect();
             let kind = if one.in_progress { "in progress" } else { "differs" };
             println!("{kind}: {} ({}): {}", one.order, one.provider_id, both.join("; "));
+        }
+        if self.test_payments > 0 {
+            println!("left out: {} payments from before the live keys", self.test_payments);
         }
         if self.changed > 0 {
             println!("left out: {} payments that changed during the comparison", self.changed);

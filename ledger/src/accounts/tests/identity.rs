@@ -148,7 +148,7 @@ impl Bench {
                 }
             }
         }
-        let reply = self.ledger.apply(Timestamp(self.at), &command, &mut vec![]);
+        let reply = apply_recorded(&mut self.ledger, Timestamp(self.at), &command, &mut vec![]);
         self.ledger.check_invariants().unwrap();
         words(&reply)
     }
@@ -160,7 +160,7 @@ impl Bench {
         let (ask, reserve) = (EmailCommand::Ask { email: email.clone(), token }, EmailCommand::Reserve { email, change });
         for command in [ask, EmailCommand::Confirm { token }, reserve, EmailCommand::Switch { change }] {
             self.at += 1;
-            let reply = self.ledger.apply(Timestamp(self.at), &AccountCommand::Email { user, command }, &mut vec![]);
+            let reply = apply_recorded(&mut self.ledger, Timestamp(self.at), &AccountCommand::Email { user, command }, &mut vec![]);
             self.ledger.check_invariants().unwrap();
             if reply.outcome != AccountOutcome::Done {
                 return words(&reply);

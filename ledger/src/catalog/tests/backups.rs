@@ -11,7 +11,7 @@ use crate::machine::Machine;
 use crate::model::backup::{BackupCommand, BackupNote, Recovery, RecoveryState};
 use crate::model::members::{Founder, MemberCommand};
 use crate::outcome::CatalogOutcome;
-use crate::testing::checks::{check_round_trips, restore};
+use crate::testing::checks::{apply_recorded, check_round_trips, restore};
 use crate::time::Timestamp;
 
 fn ask(request: u128, backup: u128) -> CatalogCommand {
@@ -51,7 +51,7 @@ fn reconciled(incarnation: u64) -> CatalogCommand {
 /// Applies a command, and checks that the state survives a snapshot.
 fn apply(ledger: &mut CatalogLedger, command: &CatalogCommand) -> CatalogOutcome {
     let at = Timestamp(ledger.at().0 + 1);
-    let reply = ledger.apply(at, command, &mut Vec::new());
+    let reply = apply_recorded(ledger, at, command, &mut Vec::new());
     ledger.check_invariants().unwrap();
     assert_eq!(restore(ledger).backup_status(), ledger.backup_status());
     assert_eq!(CatalogLedger::decode_command(&CatalogLedger::encode_command(command)).as_ref(), Ok(command));
