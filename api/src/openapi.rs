@@ -145,7 +145,7 @@ fn security_schemes() -> Value {
         "bearer": {
             "type": "http", "scheme": "bearer", "bearerFormat": "JWT",
             "description": "An access token from POST /session. Each operation lists the minimum role: guest (from POST /user/guest), \
-                            customer, gate, coordinator, operator or admin. Each role includes the rights of the ones before it.",
+                            customer, gate, seller, coordinator, operator or admin. Each role includes the rights of the ones before it.",
         },
         "key": {
             "type": "http", "scheme": "bearer", "bearerFormat": "boxoffice API key",

@@ -189,7 +189,7 @@ fn frozen_commands_keep_their_meaning_and_their_effect() {
     for (version, history) in histories() {
         if let Err(difference) = with_machine!(replay(history.as_str())) {
             let title = history.lines().next().unwrap();
-            panic!("corpus {version}, {title}\n{difference}\nReplace a corpus only if its version is unreleased: see CONTRIBUTING.md.");
+            panic!("corpus {version}, {title}\n{difference}\nNever replace the corpus of a final release: see CONTRIBUTING.md.");
         }
     }
 }
