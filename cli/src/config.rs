@@ -55,6 +55,7 @@ pub fn run(command: ConfigCommand) -> anyhow::Result<ExitCode> {
 fn check(path: &std::path::Path) -> anyhow::Result<ExitCode> {
     let config = settings::for_this_machine(&settings::sources(path)?)?;
     crate::traces::check_environment()?;
+    boxoffice_node::start::check_data_format(&config.data_dir)?;
     boxoffice_node::process::secret::read(&config.secret_file)?;
     boxoffice_node::payments::open(&config, Default::default())?;
     boxoffice_node::open_mailer(&config)?;

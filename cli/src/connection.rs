@@ -58,6 +58,9 @@ impl Connection {
 
     fn find(&self, needs_token: bool) -> anyhow::Result<Target> {
         let Self { endpoint, context, config, token } = self.with_variables();
+        if let Some(url) = endpoint.iter().find(|url| !url.contains("://")) {
+            anyhow::bail!("the endpoint `{url}` is not a URL: begin it with http:// or https://");
+        }
         let lacks_token = needs_token && token.is_none();
         if let Some(path) = config {
             let config = read_config_anywhere(&path)?;
@@ -93,7 +96,7 @@ impl Connection {
 
     /// The path in `--config` or BOXOFFICE_CONFIG, for commands that also read this machine's files.
     pub fn config_path(&self) -> Option<PathBuf> {
-        self.config.clone().or_else(|| variable("BOXOFFICE_CONFIG").map(PathBuf::from))
+        self.config.clone().or_else(default_config)
     }
 
     /// The configuration at [`Self::config_path`]. Fails if it cannot be read or is not valid.
@@ -135,6 +138,11 @@ impl Connection {
 /// Signs an admin's token for a command's own requests. Fails if the secret cannot be read.
 pub fn admin_token(config: &Config) -> anyhow::Result<String> {
     sign(config, Role::Admin, None, TOKEN_TTL)
+}
+
+/// The path in BOXOFFICE_CONFIG.
+pub fn default_config() -> Option<PathBuf> {
+    variable("BOXOFFICE_CONFIG").map(PathBuf::from)
 }
 
 fn variable(name: &str) -> Option<String> {

@@ -52,12 +52,12 @@ pub enum BackupCommand {
 #[derive(Args)]
 struct LocationArgs {
     /// The directory with the backups.
-    #[arg(long, value_name = "DIR", required_unless_present = "config", conflicts_with = "config")]
+    #[arg(long, value_name = "DIR", conflicts_with = "config")]
     from: Option<PathBuf>,
     /// A file with their encryption key.
-    #[arg(long, value_name = "FILE", conflicts_with = "config")]
+    #[arg(long, value_name = "FILE", requires = "from", conflicts_with = "config")]
     key_file: Option<PathBuf>,
-    /// A node's configuration. Its section [backup] has the location and the key.
+    /// A node's configuration. Its section [backup] has the location and the key. Default, without --from: BOXOFFICE_CONFIG.
     #[arg(long, value_name = "FILE")]
     config: Option<PathBuf>,
     /// The cluster whose backups to use, as `backup list` shows it. Required if the location has backups of several clusters.
@@ -73,7 +73,7 @@ struct ClusterBackups {
 
 impl LocationArgs {
     fn location(&self) -> anyhow::Result<Location> {
-        match (&self.from, &self.config) {
+        match (&self.from, &self.config.clone().or_else(crate::connection::default_config)) {
             (Some(dir), _) => Location::at(dir, self.key_file.as_deref()),
             (None, Some(path)) => {
                 // With a file for all nodes, BOXOFFICE_NODE selects the data directory, which has the backups by default.

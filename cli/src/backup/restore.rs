@@ -96,7 +96,7 @@ pub async fn run(args: RestoreArgs) -> anyhow::Result<ExitCode> {
                     println!("Copy the files of each folder in {} to the data_dir of its node.", out.display());
                 }
                 println!("Start the nodes. They stay on standby, without any effect on buyers. Unless this is a drill, then run:");
-                println!("  boxoffice backup activate");
+                println!("  boxoffice backup activate --config FILE");
             }
         }
         output @ (Output::Json | Output::Jsonl) => output.print_json(&json!({

@@ -141,8 +141,13 @@ fn make_node(place: &FolderArgs, node: u64, names: &[String], days: u32, existin
 }
 
 fn renew(args: &RenewArgs) -> anyhow::Result<ExitCode> {
-    let known =
-        folder(&args.place)?.read_node(args.node).context("no certificate to renew; create one with `boxoffice cluster cert node`")?;
+    let folder = folder(&args.place)?;
+    ensure!(
+        folder.ca().key.exists(),
+        "{} does not exist: --dir must be the CA's folder, such as arena/certificates",
+        folder.ca().key.display()
+    );
+    let known = folder.read_node(args.node).context("no certificate to renew; create one with `boxoffice cluster cert node`")?;
     let own = peer_name(&ClusterName(args.place.cluster.clone()), NodeId(args.node));
     ensure!(known.has_name(&own), "the existing certificate is for {}, not for {own}", known.names.join(", "));
     let addresses = known.addresses.iter().map(ToString::to_string);

@@ -34,7 +34,7 @@ const BACKUP_FAIL_H: f64 = 24.0 * 7.0;
 const SEARCH_WARN_S: f64 = 5.0;
 const SEARCH_FAIL_S: f64 = 30.0;
 
-/// Checks all nodes. With a node's configuration, also checks how long an on-sale takes.
+/// Checks all nodes. With a node's configuration, also checks the publishable key, and how long an on-sale takes.
 ///
 /// # Errors
 /// When no client can be created for the addresses.
@@ -74,6 +74,9 @@ pub async fn check_cluster(target: Target, config: Option<&Config>) -> anyhow::R
     findings.push(check_backup(backup.as_ref()));
     findings.extend(backup.as_ref().and_then(check_encryption));
     if let Some(config) = config {
+        if let Ok(Ok(provider)) = timeout(TIMEOUT, first.get("/payment/provider")).await {
+            findings.extend(super::payments::check_served_key(&config.payment, provider["publishable_key"].as_str()));
+        }
         let events = timeout(TIMEOUT, first.get("/event?available=true&limit=100")).await;
         findings.extend(super::on_sale::check(config, responded.len() as u32, events.ok().and_then(Result::ok).as_ref()));
     }

@@ -30,6 +30,9 @@ pub fn check_machine(path: &Path) -> Vec<Finding> {
     let mut findings = vec![configuration(&config, path), permissions(&config), certificates(&config)];
     let advice = "see docs/load-balancers.md";
     findings.extend(config.limits.warnings().into_iter().map(|detail| Finding::new(Verdict::Warn, "networks", HERE, detail, advice)));
+    if let Err(error) = boxoffice_node::start::check_data_format(&config.data_dir) {
+        findings.push(Finding::new(Verdict::Fail, "data format", HERE, format!("{error:#}"), "see docs/formats.md"));
+    }
     findings.extend(disk(&config.data_dir));
     findings.push(folders(&config));
     findings.push(files());

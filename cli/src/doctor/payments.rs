@@ -28,13 +28,23 @@ const EVENTS_WITHOUT_WEBHOOK: f64 = 10.0;
 /// Asks Stripe whether the two keys belong together. `None` without Stripe, or if the key's file is unreadable, as another check reports.
 pub async fn check_keys(payment: &Payment) -> Option<Finding> {
     let key = secret::read_text(payment.key_file.as_ref().filter(|_| payment.provider == ProviderKind::Stripe)?).ok()?;
-    let (verdict, detail) = match is_key_pair(payment.base_url.as_ref()?, &key, payment.publishable_key.as_ref()?).await {
-        Ok(true) => (Verdict::Ok, "both are of one account and mode".into()),
-        Ok(false) => (Verdict::Fail, "nobody can pay, the publishable key is invalid or of another account or mode".into()),
-        Err(error) => (Verdict::Warn, format!("not compared, {error}")),
+    let (verdict, detail, advice) = match is_key_pair(payment.base_url.as_ref()?, &key, payment.publishable_key.as_ref()?).await {
+        Ok(true) => (Verdict::Ok, "both are of one account and mode".into(), ""),
+        Ok(false) => (
+            Verdict::Fail,
+            "nobody can pay, the publishable key is invalid or of another account or mode".into(),
+            "copy both keys from one page of Stripe's dashboard, and restart the nodes",
+        ),
+        Err(error) => (Verdict::Warn, format!("not compared, {error}"), "check the network, and let a restricted key read tokens"),
     };
-    let advice = "copy both keys from one page of Stripe's dashboard, and let a restricted key read tokens";
     Some(Finding::new(verdict, "payment keys", "the settings", detail, advice))
+}
+
+/// Fails if the cluster serves another publishable key than the one that [`check_keys`] has tried.
+pub fn check_served_key(payment: &Payment, served: Option<&str>) -> Option<Finding> {
+    let detail = format!("buyers get {}, which is not the one in this file", served.unwrap_or("no key"));
+    (served != Some(payment.publishable_key.as_deref()?))
+        .then(|| Finding::new(Verdict::Fail, "publishable key", "cluster", detail, "restart the nodes with the right settings"))
 }
 
 pub fn check(samples: &[&Sample]) -> Vec<Finding> {

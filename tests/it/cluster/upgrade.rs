@@ -208,6 +208,8 @@ fn the_way_back_is_closed(cluster: &Cluster, runtime: &Runtime, event: &str) {
     cluster.spawn(3).expect("it starts");
     runtime.block_on(shop::eventually("node 3 to give up", TIMEOUT, async || cluster.has_died(3).then_some(())));
     assert!(cluster.log(3).contains("install a newer version"), "{}", cluster.log(3));
+    let checked = cluster.command(&["config", "check", "--config", cluster.config(3).to_str().expect("text")]);
+    assert!(String::from_utf8_lossy(&checked.stderr).contains("install a newer version"), "ops/install relies on it: {checked:?}");
     assert!(files_in(&cluster.data_dir(3)) == before, "the old build has changed the data");
     let free = SEATS - 1;
     let _ = runtime.block_on(shop::buy(&cluster.client(1, Role::Customer), event, free));

@@ -25,6 +25,8 @@ fn a_wrong_setting_stops_the_start_and_says_where_it_came_from() {
             assert!(!done.status.success() && said.contains(expected), "{variables} {command}: {said}");
         }
     }
+    let listed = output(&mut run("BOXOFFICE_NODE=2; ! boxoffice backup list 2>&1"));
+    assert!(listed.contains("backups"), "the variable names their location: {listed}");
     let shown = output(&mut run("BOXOFFICE_NODE=2; boxoffice config check; boxoffice config show"));
     assert!(
         shown.lines().any(|line| line.starts_with("node ") && line.ends_with("BOXOFFICE_NODE")) && shown.contains("/n2.key"),

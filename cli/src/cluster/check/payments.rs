@@ -28,7 +28,7 @@ const PAUSE: Duration = Duration::from_secs(5);
 pub struct PaymentsArgs {
     #[command(flatten)]
     connection: Connection,
-    /// When you switched from test keys to live keys, such as 2031-05-01T12:00:00Z. Earlier payments are left out, unless the provider
+    /// When you switched from test keys to live keys, such as 2026-05-01T12:00:00Z. Earlier payments are left out, unless the provider
     /// has them.
     #[arg(long, value_name = "TIME")]
     live_since: Option<Timestamp>,
@@ -65,8 +65,11 @@ struct Comparison {
 /// Runs the command.
 ///
 /// # Errors
-/// When no node of a shard responds, or the provider does not.
+/// When no node of a shard responds, or the provider does not. Also when `--live-since` is in the future.
 pub fn run(args: &PaymentsArgs) -> anyhow::Result<ExitCode> {
+    if args.live_since.is_some_and(|since| since > Timestamp::now()) {
+        anyhow::bail!("--live-since is in the future, which would hide missing payments: write when you switched to live keys");
+    }
     let client = args.connection.client()?;
     let found = crate::runtime(1)?.block_on(async {
         if let Some(missing) = coverage::describe_missing(&Survey::of(&args.connection).await?.missing()) {
@@ -96,7 +99,7 @@ pub fn run(args: &PaymentsArgs) -> anyhow::Result<ExitCode> {
             }));
         }
     }
-    if let Some(at) = found.keys_changed_at.filter(|_| !found.differences.is_empty()) {
+    if let Some(at) = found.keys_changed_at.filter(|_| args.live_since.is_none() && !found.differences.is_empty()) {
         eprintln!("hint: the provider lacks the oldest payments. If they were all made with test keys, add --live-since {at}");
     }
     Ok(code)

@@ -35,7 +35,7 @@ pub struct StripeArgs {
 /// # Errors
 /// When the key is no test key, or Stripe refuses it or does not respond.
 pub fn run(args: &StripeArgs) -> anyhow::Result<ExitCode> {
-    let supported = Currency::parse(&args.currency).and_then(|currency| Some((currency, payable(currency)?.least)));
+    let supported = Currency::parse(&args.currency.to_uppercase()).and_then(|currency| Some((currency, payable(currency)?.least)));
     let (currency, least) = supported.context("--currency: write a code that Stripe supports, such as EUR")?;
     // Without a known minimum, the amount must be enough in the weakest currency.
     let total = Money { amount: if least == 0 { 5_000_000 } else { 10 * least }, currency };

@@ -41,7 +41,8 @@ async fn after_a_change_of_keys_test_orders_block_nothing_and_a_foreign_key_is_f
     let _ = shop.coordinator.post(&format!("/order/{order}/refund"), &json!({})).await.expect(201);
     shop.order("the end of the refund", &order, |order| order["refunds"][0]["state"] == "failed").await;
     shop.captured(&shop.buy(1, "pm_test_ok").await).await;
-    let failed = shop.cluster.command(&["check", "payments", "--live-since", "2020-01-01T00:00:00Z"]);
+    assert_eq!(shop.cluster.command(&["check", "payments", "--live-since", "2999-01-01T00:00:00Z"]).status.code(), Some(1));
+    let failed = shop.cluster.command(&["check", "payments"]);
     assert_eq!(failed.status.code(), Some(8));
     let hint = String::from_utf8_lossy(&failed.stderr);
     let since = hint.split_whitespace().last().expect("the hint ends with a time");
@@ -53,5 +54,6 @@ async fn after_a_change_of_keys_test_orders_block_nothing_and_a_foreign_key_is_f
         fs::write(&path, settings.replace("\"sandbox\"", "\"stripe\"").replace("pk_test_sandbox", key)).expect("a file");
         let report = Caller::default().run(&["doctor", "--config", path.to_str().expect("text")]).out;
         assert!(report.lines().any(|line| line.starts_with(verdict) && line.contains("payment keys")), "{report}");
+        assert_eq!(report.contains("buyers get pk_test_sandbox"), key != "pk_test_sandbox", "{report}");
     }
 }
