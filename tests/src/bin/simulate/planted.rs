@@ -14,7 +14,7 @@ pub const BUGS: [(&str, u64); 37] = [
     ("stale-reads", 2),
     ("read-without-quorum", 287),
     ("refused-vote-counts", 4),
-    ("unknown-is-refused", 10),
+    ("unknown-is-refused", 2),
     ("revert-unnoticed", 2),
     ("follower-skips", 2),
     ("snapshot-leaves-out", 3),
