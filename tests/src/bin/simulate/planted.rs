@@ -30,7 +30,7 @@ pub const BUGS: [(&str, u64); 37] = [
     ("draw-miscounts", 1),
     ("outbox-forgets", 2),
     ("double-charge", 11),
-    ("events-ignored", 26),
+    ("events-ignored", 29),
     ("capture-forgotten", 3),
     ("archive-skips-replica", 8),
     ("archive-not-synced", 2),
@@ -43,7 +43,7 @@ pub const BUGS: [(&str, u64); 37] = [
     ("archived-created-again", 8),
     ("refused-before-gone", 14),
     ("reply-without-time", 14),
-    ("lost-write-is-503", 399),
+    ("lost-write-is-503", 588),
 ];
 
 /// The maximum number of seeds for each bug. Only about one seed in a hundred finds the rarest.
