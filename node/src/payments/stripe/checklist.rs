@@ -11,12 +11,13 @@ use boxoffice_ledger::money::Money;
 use super::wire::{ApiResponse, Wire};
 use super::{Access, StripeProvider, reading};
 use crate::new_id::entropy;
-use crate::payments::ProviderStatus::{Authorized, Cancelled, Captured, Declined, RequiresAction};
+use crate::payments::ProviderStatus::{Authorized, Cancelled, Captured, Declined, RateLimited, RequiresAction};
 use crate::payments::events::Subject;
+use crate::payments::pacer::PAUSE;
 use crate::payments::{Charge, NewRefund, NoResponse, Origin, PaymentProvider, ProviderAttempt, Refunding};
 use crate::standby::Standby;
 
-/// How long an event may take to appear.
+/// How long an event may take to appear, and a rate limit to end.
 const PATIENCE: Duration = Duration::from_secs(30);
 
 /// Whether the secret key can read a token that the publishable key has created, as every purchase requires. The token has a made-up
@@ -84,13 +85,25 @@ impl Checklist {
         self.results.push((behaviour, if holds { Ok(()) } else { Err(anyhow!("found {found:?}")) }));
     }
 
+    /// Waits while Stripe limits the rate. On a node, the payment waits in the ledger instead.
+    async fn authorize(&self, charge: &Charge) -> Result<ProviderAttempt> {
+        let since = Instant::now();
+        while since.elapsed() < PATIENCE {
+            match self.stripe.authorize(charge).await? {
+                (RateLimited, _) => tokio::time::sleep(PAUSE).await,
+                attempt => return Ok(attempt),
+            }
+        }
+        bail!("Stripe limits the rate of payments: try again when nothing else uses the test account")
+    }
+
     /// Pays as the checkout does, with a confirmation token. Source of the methods: <https://docs.stripe.com/testing>.
     async fn pay(&self, method: &str) -> Result<(Charge, ProviderAttempt)> {
         let method = created_id(self.stripe.wire.post("/v1/test_helpers/confirmation_tokens", None, &[("payment_method", method)]).await?)?;
         let origin = Origin { attempt: AttemptId(entropy()), order: OrderId(entropy()), event: EventId(entropy()) };
         let (event_name, email) = ("boxoffice check".into(), Some("buyer@example.com".into()));
         let charge = Charge { origin, total: self.total, method, begun_s: 0, event_name, email };
-        let attempt = self.stripe.authorize(&charge).await?;
+        let attempt = self.authorize(&charge).await?;
         ensure!(!attempt.1.is_empty(), "Stripe created no payment: {:?}", attempt.0);
         Ok((charge, attempt))
     }
@@ -100,9 +113,9 @@ impl Checklist {
         let total = self.total.amount;
         self.record("a confirmation token reserves the amount", matches!(status, Authorized { amount, .. } if amount == total), &status);
         self.record("the charge has the card's fingerprint", matches!(status, Authorized { card: Some(_), .. }), &status);
-        let again = self.stripe.authorize(&charge).await?;
+        let again = self.authorize(&charge).await?;
         self.record("a repeated key returns the first payment", again.1 == reference, &again);
-        let renamed = self.stripe.authorize(&Charge { event_name: "renamed".into(), ..charge.clone() }).await?;
+        let renamed = self.authorize(&Charge { event_name: "renamed".into(), ..charge.clone() }).await?;
         self.record("with other parameters, the list has that payment", renamed.1 == reference, &renamed);
         let stripe = &self.stripe;
         let steps = [stripe.capture(&reference).await?, stripe.capture(&reference).await?, stripe.cancel(&reference).await?];

@@ -27,6 +27,11 @@ async fn the_checklist_passes_only_if_the_provider_behaves_and_never_sends_a_liv
         fs::write(&key, wrong).expect("a file");
         assert!(operator.refused(1, &words).contains(advice), "{wrong}");
     }
+    // A 429 is no wrong behaviour. Several in a row may still end a step, so the exit code is not checked.
+    fs::write(&key, "sk_test_1").expect("a file");
+    provider.set_faults(&json!({"too_many": 0.25})).await;
+    let report = operator.run(&words).out;
+    assert!(report.contains("\nok ") && !report.contains("RateLimited"), "{report}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
