@@ -54,7 +54,7 @@ impl Sale {
         Ok(Self { orders, events, buyers, clients, operators })
     }
 
-    /// Books all orders, waits for their delivery, and checks that the buyers have all tickets.
+    /// Books all orders, waits for their delivery and their e-mails, and checks that the buyers have all tickets.
     pub async fn run(self) -> anyhow::Result<Work> {
         let Self { orders, events, buyers, mut clients, mut operators } = self;
         sleep(REST).await;
@@ -72,12 +72,25 @@ impl Sale {
         share_out(&mut clients, orders as usize, book).await?;
         wait("all tickets to be delivered", async || Ok(Sample::take(&mut operators).await?.is_delivered())).await?;
         let took = begun.elapsed();
+        wait_for_emails(&mut operators).await?;
         sleep(CATCH_UP).await;
         let after = Sample::take(&mut operators).await?;
         let count = async |nodes: &mut [Client], number: usize| count_tickets(at(nodes, number, &buyers[number])).await;
         let (found, tickets) = (share_out(&mut clients, BUYERS, count).await?.iter().sum::<usize>(), orders * TICKETS_PER_ORDER);
         ensure!(found == tickets as usize, "the buyers have {found} tickets instead of {tickets}");
         Work::between(&idle, &before, &after, tickets, took)
+    }
+}
+
+/// E-mails lag behind the sale. Without them, a cluster that sells faster would seem to need less CPU time. Only a standstill times out.
+async fn wait_for_emails(operators: &mut [Client]) -> anyhow::Result<()> {
+    loop {
+        let unsent = Sample::take(operators).await?.unsent_emails();
+        if unsent == 0.0 {
+            return Ok(());
+        }
+        sleep(POLL_INTERVAL).await;
+        wait("the next e-mail", async || Ok(Sample::take(operators).await?.unsent_emails() < unsent)).await?;
     }
 }
 

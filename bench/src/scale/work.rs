@@ -44,6 +44,11 @@ impl Sample {
     pub fn is_delivered(&self) -> bool {
         self.nodes.iter().all(|node| node.waiting_records == 0.0)
     }
+
+    /// The e-mails that wait to be sent, counted once for each copy of their queue.
+    pub fn unsent_emails(&self) -> f64 {
+        self.nodes.iter().map(|node| node.unsent_emails).sum()
+    }
 }
 
 #[derive(Default)]
@@ -51,6 +56,7 @@ struct Metrics {
     /// The applied index of each event and user group.
     applied: BTreeMap<u32, f64>,
     waiting_records: f64,
+    unsent_emails: f64,
     tickets: f64,
     log_bytes: f64,
     cpu_seconds: f64,
@@ -69,6 +75,7 @@ impl Metrics {
         Ok(Self {
             applied: by_group("group_applied_index"),
             waiting_records: by_group("outbox_waiting_records").values().sum(),
+            unsent_emails: one("emails_unsent{queue=\"transactional\"}")?,
             tickets: one("tickets_sold_total")?,
             log_bytes: one("log_written_bytes_total")?,
             cpu_seconds: one("process_cpu_seconds_total")?,
