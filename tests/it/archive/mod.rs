@@ -89,6 +89,9 @@ async fn an_archived_event_reads_as_before_and_comes_back_for_late_changes() {
     assert_eq!(shop::pay_with(&buyer, &hold, "pm_test_declined").await.status, 402);
     let unpaid = buyer.get(&hold).await.expect(200)["order"].as_str().expect("an order").to_owned();
     assert!(buyer.delete(&hold).await.status < 300);
+    // The provider's report of the decline is a late change too, if it arrives after the archiving.
+    let is_reported = async || staff.get(&format!("/order/{unpaid}")).await.body["attempts"][0]["provider_id"].is_string().then_some(());
+    eventually("the report of the decline", TIMEOUT, is_reported).await;
     let early = cluster.command(&["archive", "run", "--event", &event]);
     assert!(early.status.code() == Some(4) && String::from_utf8_lossy(&early.stderr).contains("is not over"), "{early:?}");
 
