@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-use async_trait::async_trait;
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
+use boxoffice_macros::async_trait;
 use tokio::sync::watch;
 
 use crate::disk::{Disk, RealDisk};

@@ -1,7 +1,7 @@
 //! The archive of past events, for operators.
 
-use async_trait::async_trait;
 use boxoffice_ledger::ids::EventId;
+use boxoffice_macros::async_trait;
 use schemars::JsonSchema;
 use serde::Serialize;
 

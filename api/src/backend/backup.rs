@@ -1,8 +1,8 @@
 //! Backups and restores.
 
-use async_trait::async_trait;
 use boxoffice_ledger::ids::{BackupId, EventId, OrderId};
 use boxoffice_ledger::model::backup::{BackupNote, Recovery, RecoveryState};
+use boxoffice_macros::async_trait;
 use schemars::JsonSchema;
 use serde::Serialize;
 

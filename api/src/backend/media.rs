@@ -1,7 +1,7 @@
 //! Images of events.
 
-use async_trait::async_trait;
 use boxoffice_ledger::ids::MediaHash;
+use boxoffice_macros::async_trait;
 use bytes::Bytes;
 
 use super::{BackendResult, Caller, Context};

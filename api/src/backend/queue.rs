@@ -3,7 +3,6 @@
 use std::pin::Pin;
 use std::task::{self, Poll};
 
-use async_trait::async_trait;
 use boxoffice_ledger::ids::{EventId, PersonId, UserId};
 use boxoffice_ledger::model::merkle::Hash;
 use boxoffice_ledger::model::queue::drand::Signature;
@@ -11,6 +10,7 @@ use boxoffice_ledger::model::queue::{CloseTime, Identity, QueueAction, QueueSess
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::seats::{Closing, Draw, Inside, QueueEntry, QueueState};
 use boxoffice_ledger::time::Timestamp;
+use boxoffice_macros::async_trait;
 use bytes::Bytes;
 use futures::future::{BoxFuture, FutureExt};
 use schemars::JsonSchema;

@@ -2,8 +2,8 @@
 
 use std::io;
 
-use async_trait::async_trait;
 use boxoffice_ledger::ids::{EventId, Slot, UserId};
+use boxoffice_macros::async_trait;
 use bytes::Bytes;
 use futures::stream::BoxStream;
 

@@ -6,10 +6,10 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use anyhow::{Context, bail, ensure};
-use async_trait::async_trait;
 use boxoffice_cluster_config::groups::GroupCounts;
 use boxoffice_cluster_config::ids::{ClusterId, ClusterName, GroupId};
 use boxoffice_ledger::ids::BackupId;
+use boxoffice_macros::async_trait;
 use boxoffice_raft::group::Group;
 use boxoffice_raft::log::Entry;
 use boxoffice_raft::storage::history::{Base, History};

@@ -5,7 +5,7 @@ use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use async_trait::async_trait;
+use boxoffice_macros::async_trait;
 
 use super::message::{Sender, recipient};
 use super::{Email, Mailer, SendError};

@@ -12,10 +12,10 @@ mod stats;
 
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use boxoffice_api::backend::Failure;
 use boxoffice_api::pages::palette::Colors;
 use boxoffice_cluster_config::file::Config;
+use boxoffice_macros::async_trait;
 use fluent_bundle::{FluentArgs, FluentValue};
 
 use crate::texts::Texts;

@@ -18,11 +18,11 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{BackendResult, Failure, MediaFile, Problem, StoredMedia};
 use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_cluster_config::media::Media;
 use boxoffice_ledger::ids::MediaHash;
+use boxoffice_macros::async_trait;
 use boxoffice_raft::peers::blobs::{BlobHash, BlobPeers, Blobs, NoResponse, Piece};
 use bytes::Bytes;
 use futures::future::join_all;

@@ -11,12 +11,12 @@ pub mod stripe;
 
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::payment::ProviderKind;
 use boxoffice_ledger::ids::{AttemptId, EventId, OrderId, RefundId};
 use boxoffice_ledger::model::orders::{DisputeState, RefundReport};
 use boxoffice_ledger::money::{Currency, Money};
+use boxoffice_macros::async_trait;
 
 use events::{Events, ProviderEvent};
 use health::Requests;

@@ -1,8 +1,8 @@
 //! No provider: a cluster without `[payment]` in its configuration sells free tickets only. Captures and refunds that an earlier
 //! configuration left open stay open.
 
-use async_trait::async_trait;
 use boxoffice_ledger::model::orders::RefundReport;
+use boxoffice_macros::async_trait;
 
 use super::events::{Events, ProviderEvent};
 use super::signature::Refused;

@@ -10,8 +10,8 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
-use async_trait::async_trait;
 use boxoffice_cluster_config::payment::RateLimits;
+use boxoffice_macros::async_trait;
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
 

@@ -16,9 +16,9 @@ mod tests;
 
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use boxoffice_ledger::model::orders::{RefundReport, failure};
 use boxoffice_ledger::money::Currency;
+use boxoffice_macros::async_trait;
 use serde_json::Value;
 use tokio::sync::Semaphore;
 

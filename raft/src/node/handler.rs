@@ -5,10 +5,10 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
-use async_trait::async_trait;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_cluster_config::request_tag::{LOG_TARGET, RequestTag};
 use boxoffice_cluster_config::trace;
+use boxoffice_macros::async_trait;
 use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, VoteRequest};
 use openraft::raft::{TransferLeaderError, TransferLeaderRequest};
 use tokio::time::{Instant, timeout_at};

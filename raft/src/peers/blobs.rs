@@ -4,8 +4,8 @@
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::Duration;
 
-use async_trait::async_trait;
 use boxoffice_cluster_config::ids::NodeId;
+use boxoffice_macros::async_trait;
 use bytes::Bytes;
 
 use super::{CallError, PeerClient, refusal};

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use async_trait::async_trait;
 use boxoffice_cluster_config::ids::NodeId;
+use boxoffice_macros::async_trait;
 use bytes::Bytes;
 use parking_lot::Mutex;
 

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
-use async_trait::async_trait;
 use boxoffice_cluster_config::groups::Shard;
 use boxoffice_cluster_config::ids::{ClusterId, ClusterName, GroupId, NodeId};
+use boxoffice_macros::async_trait;
 use bytes::Bytes;
 use parking_lot::Mutex;
 use prost::Message;

@@ -5,9 +5,9 @@ use std::ops::RangeInclusive;
 use std::path::Path;
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use boxoffice_cluster_config::ids::{ClusterName, NodeId};
 use boxoffice_cluster_config::tls::peer_name;
+use boxoffice_macros::async_trait;
 use boxoffice_tls::files::PeerFiles;
 use boxoffice_tls::issue::{Existing, Folder, NODE_DAYS, Validity};
 use boxoffice_tls::peers::Peers as TlsPeers;

@@ -5,20 +5,21 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::source::{files, has_word, members, none, root, toml};
 
 /// The allowed dependencies between the workspace's crates.
-const EDGES: [(&str, &[&str]); 13] = [
+const EDGES: &[(&str, &[&str])] = &[
     ("ledger", &[]),
     ("cluster-config", &[]),
     ("tls", &[]),
-    ("raft", &["cluster-config", "tls"]),
+    ("macros", &[]),
+    ("raft", &["macros", "cluster-config", "tls"]),
     ("search", &["ledger"]),
     ("import", &["ledger"]),
-    ("api", &["ledger", "cluster-config", "tls", "import"]),
-    ("node", &["ledger", "cluster-config", "tls", "raft", "search", "api"]),
+    ("api", &["macros", "ledger", "cluster-config", "tls", "import"]),
+    ("node", &["macros", "ledger", "cluster-config", "tls", "raft", "search", "api"]),
     ("sandbox", &["ledger", "node"]),
     ("bench", &["ledger", "cluster-config", "search", "import", "api", "node"]),
     ("cli", &["ledger", "cluster-config", "tls", "raft", "import", "api", "node", "sandbox", "bench"]),
     ("jepsen", &[]),
-    ("tests", &["ledger", "cluster-config", "tls", "raft", "search", "import", "api", "node", "bench", "cli", "jepsen"]),
+    ("tests", &["macros", "ledger", "cluster-config", "tls", "raft", "search", "import", "api", "node", "bench", "cli", "jepsen"]),
 ];
 
 const TABLES: [&str; 3] = ["dependencies", "dev-dependencies", "build-dependencies"];
@@ -41,7 +42,7 @@ fn folder_of(package: &str) -> Option<&str> {
 
 #[test]
 fn crates_depend_in_one_direction() {
-    let edges = BTreeMap::from(EDGES);
+    let edges = BTreeMap::from_iter(EDGES.iter().copied());
     let mut complaints = Vec::new();
     for member in members() {
         let Some(allowed) = edges.get(member.as_str()) else {

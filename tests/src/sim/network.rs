@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use async_trait::async_trait;
 use boxoffice_cluster_config::ids::NodeId;
+use boxoffice_macros::async_trait;
 use boxoffice_raft::env::{Lane, PeerError, PeerReply, PeerRequest, PeerService, Peers};
 use parking_lot::Mutex;
 use tokio::sync::watch;

@@ -4,9 +4,9 @@
 
 use std::time::Duration;
 
-use async_trait::async_trait;
 use boxoffice_ledger::model::orders::RefundReport;
 use boxoffice_ledger::states::RefundState;
+use boxoffice_macros::async_trait;
 use boxoffice_node::payments::events::{Events, ProviderEvent, Subject};
 use boxoffice_node::payments::signature::Refused;
 use boxoffice_node::payments::{

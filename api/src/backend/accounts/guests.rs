@@ -1,7 +1,7 @@
 //! Guests: people who buy with an e-mail address and without a password (`docs/decisions/0010`).
 
-use async_trait::async_trait;
 use boxoffice_ledger::ids::{Request, SessionId, UserId};
+use boxoffice_macros::async_trait;
 
 use crate::backend::{BackendResult, Caller, Context, OpenedSession, Visitor, Written};
 

@@ -1,11 +1,11 @@
 //! Accounts, sessions, passwords, API keys, and the cluster's signing keys.
 
-use async_trait::async_trait;
 use boxoffice_ledger::audit::{AuditEntry, Trail};
 use boxoffice_ledger::catalog::KeyEpoch;
 use boxoffice_ledger::command::{Role, Scope, Scopes};
 use boxoffice_ledger::ids::{KeyId, Request, SessionId, UserId};
 use boxoffice_ledger::time::{Millis, Timestamp};
+use boxoffice_macros::async_trait;
 use schemars::JsonSchema;
 use serde::Serialize;
 

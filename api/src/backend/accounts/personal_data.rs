@@ -1,9 +1,9 @@
 //! What people can do with their own data: correct it, get a copy, and have it erased.
 
-use async_trait::async_trait;
 use boxoffice_ledger::audit::AuditEntry;
 use boxoffice_ledger::command::OrderRecord;
 use boxoffice_ledger::time::Timestamp;
+use boxoffice_macros::async_trait;
 
 use crate::backend::{Account, BackendResult, Caller, Context, KeyView, Read, RefundView, SessionView, TicketView, WriteContext, Written};
 

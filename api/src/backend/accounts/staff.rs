@@ -1,8 +1,8 @@
 //! The staff: all accounts with a role from `gate` up.
 
-use async_trait::async_trait;
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::UserId;
+use boxoffice_macros::async_trait;
 
 use crate::backend::{Account, BackendResult, Caller, Context, Page, Read, WriteContext, Written};
 

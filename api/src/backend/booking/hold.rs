@@ -1,10 +1,10 @@
 //! Holds: seats that are set aside while a buyer pays.
 
-use async_trait::async_trait;
 use boxoffice_ledger::command::{Choice, ReservationAction};
 use boxoffice_ledger::ids::{EventId, HoldId};
 use boxoffice_ledger::outcome::HoldInfo;
 use boxoffice_ledger::seats::Reservation;
+use boxoffice_macros::async_trait;
 
 use crate::backend::{BackendResult, Caller, Context, HoldView, Read, SaleRound, WriteContext, Written};
 

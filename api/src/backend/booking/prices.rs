@@ -1,11 +1,11 @@
 //! Prices and price policies.
 
-use async_trait::async_trait;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::model::pricing::{Policy, PriceChange};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::seats::PriceView;
+use boxoffice_macros::async_trait;
 
 use crate::backend::{BackendResult, Context, Read, SaleStage, WriteContext, Written};
 

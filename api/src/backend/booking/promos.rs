@@ -1,12 +1,12 @@
 //! Promo codes and allocations.
 
-use async_trait::async_trait;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex};
 use boxoffice_ledger::model::promos::{PromoAction, PromoTerms};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::seats::{AllocationView, Tally};
 use boxoffice_ledger::time::Timestamp;
+use boxoffice_macros::async_trait;
 
 use crate::backend::{BackendResult, Caller, Context, Page, Read, WriteContext, Written};
 

@@ -1,8 +1,8 @@
 //! Waiting lists of sold-out events.
 
-use async_trait::async_trait;
 use boxoffice_ledger::ids::{EventId, PersonId, UserId};
 use boxoffice_ledger::seats::WaitlistView;
+use boxoffice_macros::async_trait;
 
 use crate::backend::{BackendResult, Caller, Context, Read, WriteContext, Written};
 

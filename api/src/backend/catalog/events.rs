@@ -1,11 +1,11 @@
 //! Events and their sales.
 
-use async_trait::async_trait;
 use boxoffice_ledger::command::{BlockAction, Event, SaleAction};
 use boxoffice_ledger::ids::{EventId, HoldId, PerformerId};
 use boxoffice_ledger::model::plan::{AreaIndex, Plan, SeatIndex};
 use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::Timestamp;
+use boxoffice_macros::async_trait;
 
 use crate::backend::{
     BackendResult, Caller, Context, EventFilter, EventView, Page, Problem, Read, VenueInput, When, WriteContext, Written,

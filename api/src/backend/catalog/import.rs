@@ -1,9 +1,9 @@
 //! Imports of listings.
 
-use async_trait::async_trait;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::time::{Millis, Timestamp};
+use boxoffice_macros::async_trait;
 use schemars::JsonSchema;
 use serde::Serialize;
 

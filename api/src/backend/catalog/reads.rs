@@ -1,7 +1,7 @@
 //! Reads for cached pages: which state this node has reached, without reading that state. And the availability of many events.
 
-use async_trait::async_trait;
 use boxoffice_ledger::ids::EventId;
+use boxoffice_macros::async_trait;
 
 use crate::backend::{BackendResult, Context, Read, Revision, SaleStage, SeatMap};
 

@@ -1,6 +1,6 @@
 //! Full-text search and suggestions.
 
-use async_trait::async_trait;
+use boxoffice_macros::async_trait;
 use schemars::JsonSchema;
 use serde::Serialize;
 use strum::{EnumString, IntoStaticStr, VariantNames};

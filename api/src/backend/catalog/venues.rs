@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use boxoffice_ledger::command::{Performer, Venue};
 use boxoffice_ledger::ids::{EventId, PerformerId, PlanHash, VenueId};
 use boxoffice_ledger::model::plan::Plan;
+use boxoffice_macros::async_trait;
 
 use crate::backend::{BackendResult, Context, Page, PerformerInput, Read, SeatMap, VenueInput, WriteContext, Written};
 

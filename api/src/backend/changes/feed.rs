@@ -1,10 +1,10 @@
 //! The feed of changes.
 
-use async_trait::async_trait;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::change::{Change, ChangeId};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::time::Timestamp;
+use boxoffice_macros::async_trait;
 use tokio::sync::watch;
 
 use crate::backend::{BackendResult, Caller, Context};

@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use boxoffice_ledger::ids::{EventId, WebhookId};
 use boxoffice_ledger::model::change::ChangeId;
 use boxoffice_ledger::model::webhooks::{Webhook, WebhookDelivery};
 use boxoffice_ledger::time::Timestamp;
+use boxoffice_macros::async_trait;
 use schemars::JsonSchema;
 use serde::Serialize;
 

@@ -1,7 +1,7 @@
 //! Inspection of a node: the invariants of its replica of a group, and the entries of the group's log.
 
-use async_trait::async_trait;
 use boxoffice_ledger::time::Timestamp;
+use boxoffice_macros::async_trait;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

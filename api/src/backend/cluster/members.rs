@@ -1,11 +1,11 @@
 //! The nodes of the cluster: state, membership and leadership.
 
-use async_trait::async_trait;
 use boxoffice_cluster_config::groups::Shard;
 use boxoffice_ledger::ids::Request;
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::members::MemberState;
 use boxoffice_ledger::time::Millis;
+use boxoffice_macros::async_trait;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

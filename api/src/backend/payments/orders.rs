@@ -1,7 +1,7 @@
 //! Orders, and messages of the payment provider.
 
-use async_trait::async_trait;
 use boxoffice_ledger::ids::{EventId, OrderId};
+use boxoffice_macros::async_trait;
 
 use crate::backend::{BackendResult, Caller, Context, OrderView, Page, PaymentRecord, Read, SaleStatus};
 

@@ -1,8 +1,8 @@
 //! Paying a hold, online or at the box office.
 
-use async_trait::async_trait;
 use boxoffice_ledger::ids::{EventId, HoldId};
 use boxoffice_ledger::model::orders::Tender;
+use boxoffice_macros::async_trait;
 
 use crate::backend::{BackendResult, Payment, Person, WriteContext, Written};
 

@@ -3,12 +3,12 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
 use boxoffice_ledger::model::tickets::TicketState;
 use boxoffice_ledger::seats::{EventSale, WaitlistView};
 use boxoffice_ledger::states::OrderState;
 use boxoffice_ledger::time::Timestamp;
+use boxoffice_macros::async_trait;
 use jiff::civil::Date;
 
 use crate::backend::{BackendResult, Caller, Context, EventView, Read, TicketView, WriteContext, Written};

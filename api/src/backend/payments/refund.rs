@@ -1,8 +1,8 @@
 //! Refunds.
 
-use async_trait::async_trait;
 use boxoffice_ledger::ids::{OrderId, TicketId};
 use boxoffice_ledger::seats::RefundReason;
+use boxoffice_macros::async_trait;
 use schemars::JsonSchema;
 use serde::Serialize;
 

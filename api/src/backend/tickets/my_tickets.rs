@@ -1,8 +1,8 @@
 //! Orders and tickets of the caller.
 
-use async_trait::async_trait;
 use boxoffice_ledger::command::OrderRecord;
 use boxoffice_ledger::ids::TicketId;
+use boxoffice_macros::async_trait;
 use bytes::Bytes;
 
 use crate::backend::{BackendResult, Caller, Context, Page, Read, TicketFilter, TicketFormat, TicketPage, TicketView};

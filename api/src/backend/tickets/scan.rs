@@ -1,8 +1,8 @@
 //! Gates and scans.
 
-use async_trait::async_trait;
 use boxoffice_ledger::ids::{EventId, TicketId, UserId};
 use boxoffice_ledger::time::Timestamp;
+use boxoffice_macros::async_trait;
 
 use crate::backend::{
     BackendResult, Caller, Context, Found, GateInput, GateView, OfflineScan, Read, ScanInput, ScanReport, ScanView, TicketKey, Uploaded,

@@ -1,7 +1,7 @@
 //! Transfers of tickets.
 
-use async_trait::async_trait;
 use boxoffice_ledger::ids::TicketId;
+use boxoffice_macros::async_trait;
 
 use crate::backend::{BackendResult, Caller, Context, Read, TicketPage, TicketView, Transfer, WriteContext, Written};
 

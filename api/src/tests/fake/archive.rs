@@ -1,7 +1,7 @@
 //! The fake's archive: one event, whose file is missing.
 
-use async_trait::async_trait;
 use boxoffice_ledger::ids::EventId;
+use boxoffice_macros::async_trait;
 
 use super::{Fake, event_id};
 use crate::backend::{ArchiveAdmin, ArchiveCheck, ArchiveStatus, ArchivedEvent, BackendResult, Context, MissingFile, Written};

@@ -3,13 +3,13 @@
 use boxoffice_ledger::model::orders::{Receipt, TaxRate};
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use boxoffice_ledger::command::*;
 use boxoffice_ledger::ids::*;
 use boxoffice_ledger::model::orders::Confirmation;
 use boxoffice_ledger::model::plan::*;
 use boxoffice_ledger::outcome::{HoldInfo, Rejection};
 use boxoffice_ledger::states::{AttemptState, HoldState, OrderState, RefundState, SeatState};
+use boxoffice_macros::async_trait;
 use bytes::Bytes;
 
 use super::{EXPIRES, Fake, GROUP, ROUND, captured, euro, event_id, performer_id, plan_hash, venue_id};

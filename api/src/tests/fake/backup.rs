@@ -1,9 +1,9 @@
 //! The fake's backups: one that was requested, and a successful and a failed one.
 
-use async_trait::async_trait;
 use boxoffice_ledger::ids::BackupId;
 use boxoffice_ledger::model::backup::{BackupNote, Recovery, RecoveryState};
 use boxoffice_ledger::time::Timestamp;
+use boxoffice_macros::async_trait;
 
 use super::Fake;
 use crate::backend::*;

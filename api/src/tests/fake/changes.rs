@@ -1,9 +1,9 @@
 //! The fake's changes and webhooks: five changes in two groups, and one webhook.
 
-use async_trait::async_trait;
 use boxoffice_ledger::model::change::{ChangeId, EventChange, TicketChange};
 use boxoffice_ledger::model::webhooks::{Webhook, WebhookDelivery};
 use boxoffice_ledger::states::OrderState;
+use boxoffice_macros::async_trait;
 use tokio::sync::watch;
 
 use super::*;

@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use boxoffice_ledger::command::*;
 use boxoffice_ledger::ids::*;
 use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex};
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::Timestamp;
+use boxoffice_macros::async_trait;
 
 use super::{Fake, event_id};
 use crate::backend::*;

@@ -1,7 +1,7 @@
 //! The fake's guests. Only the token `link` is valid.
 
-use async_trait::async_trait;
 use boxoffice_ledger::outcome::Rejection;
+use boxoffice_macros::async_trait;
 
 use super::identity::SESSION;
 use super::*;

@@ -1,12 +1,12 @@
 //! The fake's accounts, sessions and API keys. Their text decides whether passwords, tokens and keys are valid.
 
-use async_trait::async_trait;
 use boxoffice_ledger::audit::Trail;
 use boxoffice_ledger::audit::{AuditAction, AuditEntry};
 use boxoffice_ledger::catalog::KeyEpoch;
 use boxoffice_ledger::command::{Role, Scope, Scopes};
 use boxoffice_ledger::ids::{KeyId, Request, SessionId, Slot, UserId};
 use boxoffice_ledger::time::{Millis, Timestamp};
+use boxoffice_macros::async_trait;
 
 use super::*;
 

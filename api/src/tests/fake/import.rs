@@ -1,6 +1,6 @@
 //! The fake's imports. An event with the key `old` exists already.
 
-use async_trait::async_trait;
+use boxoffice_macros::async_trait;
 
 use super::*;
 

@@ -1,7 +1,7 @@
 //! The fake's diagnostics: a check that found one violation, and a log with one entry of each kind.
 
-use async_trait::async_trait;
 use boxoffice_ledger::time::Timestamp;
+use boxoffice_macros::async_trait;
 
 use super::{Fake, GROUP};
 use crate::backend::{

@@ -1,6 +1,6 @@
 //! The fake's images. One exists, and uploads that start with `an image` are valid.
 
-use async_trait::async_trait;
+use boxoffice_macros::async_trait;
 
 use super::*;
 

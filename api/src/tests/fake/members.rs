@@ -1,10 +1,10 @@
 //! The fake's nodes: one is active, one is invited.
 
-use async_trait::async_trait;
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::members::MemberState;
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::time::Millis;
+use boxoffice_macros::async_trait;
 
 use super::*;
 

@@ -1,7 +1,7 @@
 //! The fake's names, exports and erasures. The password decides what an erasure does.
 
-use async_trait::async_trait;
 use boxoffice_ledger::outcome::{Obstacle, Rejection};
+use boxoffice_macros::async_trait;
 
 use super::*;
 

@@ -1,11 +1,11 @@
 //! The fake's prices: the first level follows demand and has changed once, the second is fixed.
 
-use async_trait::async_trait;
 use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::model::pricing::{CurvePoint, Demand, Inputs, Policy, PriceCause, PriceChange, Trail};
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::seats::PriceView;
 use boxoffice_ledger::time::{Millis, Timestamp};
+use boxoffice_macros::async_trait;
 
 use super::*;
 use crate::backend::{PolicyChange, PriceHistory, PricePosition, PricesView, Pricing};

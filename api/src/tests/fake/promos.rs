@@ -1,9 +1,9 @@
 //! The fake's promo codes: one with a discount of 3.00, and one that is used up.
 
-use async_trait::async_trait;
 use boxoffice_ledger::model::promos::{Discount, PromoAction, PromoReason, PromoTerms};
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::seats::{AllocationView, Tally};
+use boxoffice_macros::async_trait;
 
 use super::*;
 

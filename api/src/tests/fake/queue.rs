@@ -1,11 +1,11 @@
 //! The fake's queue: one person waits, and it is the turn of everyone whose id is even.
 
-use async_trait::async_trait;
 use boxoffice_ledger::model::merkle::{Hash, sha256};
 use boxoffice_ledger::model::queue::drand::Signature;
 use boxoffice_ledger::model::queue::{CloseCause, CloseTime, Identity, QueueAction, QueueReason, QueueSession, QueueTerms};
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::seats::{Inside, QueueEntry, QueueState};
+use boxoffice_macros::async_trait;
 use bytes::Bytes;
 
 use super::*;

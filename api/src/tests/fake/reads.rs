@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::money::Money;
 use boxoffice_ledger::states::{SaleState, SeatState};
+use boxoffice_macros::async_trait;
 use bytes::Bytes;
 
 use super::{Fake, ROUND, euro, event_id, plan_hash};

@@ -1,11 +1,11 @@
 //! The fake has no sale whose records could be read. Tests of real nodes cover these routes.
 
-use async_trait::async_trait;
 use boxoffice_ledger::command::ReservationAction;
 use boxoffice_ledger::ids::*;
 use boxoffice_ledger::model::tickets::TicketState;
 use boxoffice_ledger::seats::{Reservation, WaitlistView};
 use boxoffice_ledger::states::OrderState;
+use boxoffice_macros::async_trait;
 
 use super::Fake;
 use crate::backend::*;

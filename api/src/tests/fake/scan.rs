@@ -1,11 +1,11 @@
 //! The fake's gates and scans. The code of a ticket selects the outcome of its scan.
 
-use async_trait::async_trait;
 use boxoffice_ledger::ids::*;
 use boxoffice_ledger::model::tickets::{Direction, LastScan, ScanReason};
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::seats::{Conflict, DeadCode, Gate};
 use boxoffice_ledger::time::Timestamp;
+use boxoffice_macros::async_trait;
 
 use super::{EXPIRES, Fake};
 use crate::backend::*;

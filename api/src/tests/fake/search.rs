@@ -1,6 +1,6 @@
 //! The fake's search. Every query finds the only event.
 
-use async_trait::async_trait;
+use boxoffice_macros::async_trait;
 
 use super::*;
 

@@ -1,6 +1,6 @@
 //! The fake's staff: one coordinator.
 
-use async_trait::async_trait;
+use boxoffice_macros::async_trait;
 
 use super::*;
 

@@ -1,7 +1,7 @@
 //! The fake's waiting list: two people wait before the caller, who is offered the seats that they hold.
 
-use async_trait::async_trait;
 use boxoffice_ledger::seats::WaitlistView;
+use boxoffice_macros::async_trait;
 
 use super::*;
 

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::queue::pack;
+use boxoffice_macros::async_trait;
 use boxoffice_raft::peers::blobs::{BlobHash, Blobs, Piece};
 use bytes::Bytes;
 

@@ -1,7 +1,6 @@
 //! Guests: their accounts, the links that are mailed to them, and what these links do. The user group decides about accounts, the event
 //! groups about tickets. Opening the link again continues a hand-over that was interrupted.
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{BackendResult, Caller, Context, Failure, Guests, OpenedSession, Visitor, Written, unproved_session};
 use boxoffice_ledger::accounts::Account;
 use boxoffice_ledger::command::{AccountCommand, GuestCommand, Role, SessionCommand};
@@ -9,6 +8,7 @@ use boxoffice_ledger::ids::{EventId, OrderId, Request, SessionId, TicketId, User
 use boxoffice_ledger::model::tickets::TicketAction;
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 use boxoffice_ledger::time::{Millis, Now};
+use boxoffice_macros::async_trait;
 
 use super::passwords::done_by_link;
 use crate::accounts::credentials::{Kind, Named};

@@ -1,6 +1,5 @@
 //! The trait `Identity`, which the API server calls. The work is in the other modules of this area.
 
-use async_trait::async_trait;
 use boxoffice_api::backend::Freshness;
 use boxoffice_api::backend::*;
 use boxoffice_ledger::audit::Trail;
@@ -8,6 +7,7 @@ use boxoffice_ledger::catalog::KeyEpoch;
 use boxoffice_ledger::command::{Role, Scopes};
 use boxoffice_ledger::ids::{KeyId, Request, SessionId, UserId};
 use boxoffice_ledger::time::Millis;
+use boxoffice_macros::async_trait;
 
 use crate::service::Service;
 use crate::service::mail::links::LinkRequest;

@@ -1,6 +1,5 @@
 //! The trait `PersonalData`: names and exports. The steps of an erasure are in `erasure.rs`.
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{
     self, BackendResult, Caller, Context, Export, Failure, Freshness, Identity, PersonalData, Read, TicketFilter, Tickets, WriteContext,
     Written,
@@ -10,6 +9,7 @@ use boxoffice_ledger::audit::AuditEntry;
 use boxoffice_ledger::command::AccountCommand;
 use boxoffice_ledger::ids::UserId;
 use boxoffice_ledger::outcome::AccountOutcome;
+use boxoffice_macros::async_trait;
 
 use crate::service::mail::links::LinkRequest;
 use crate::service::payments::orders::refund_view;

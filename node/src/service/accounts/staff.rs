@@ -1,9 +1,9 @@
 //! The staff: who they are, their roles, and suspensions of any account.
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{Account, BackendResult, Caller, Context, Failure, Page, Read, Team, WriteContext, Written};
 use boxoffice_ledger::command::{AccessCommand, AccountCommand, Role};
 use boxoffice_ledger::ids::UserId;
+use boxoffice_macros::async_trait;
 
 use crate::new_id;
 use crate::service::catalog::events::{check_role, invalid};

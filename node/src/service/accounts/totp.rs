@@ -2,11 +2,11 @@
 //!
 //! The node checks a code, and the ledger accepts its time step once. Keys are derived from the cluster's secret, and never stored.
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{self, BackendResult, Caller, Context, Failure, SecondFactors, TotpKey, WriteContext, Written};
 use boxoffice_ledger::accounts::Account;
 use boxoffice_ledger::command::{AccessCommand, AccountCommand, Totp};
 use boxoffice_ledger::ids::{SessionId, UserId};
+use boxoffice_macros::async_trait;
 
 use crate::service::Service;
 

@@ -3,13 +3,13 @@
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::{Duration, Instant};
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{
     ArchiveAdmin, ArchiveCheck, ArchiveStatus, ArchivedEvent, BackendResult, Context, Failure, Metric, MissingFile, Revision, Written,
 };
 use boxoffice_api::wire::Text;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::seats::{ListedFile, Stub, Stubs};
+use boxoffice_macros::async_trait;
 use futures::future::try_join_all;
 
 use crate::backup;

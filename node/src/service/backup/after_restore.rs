@@ -4,7 +4,6 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{BackendResult, Context, Failure, LostPayment, Page, Read, Restores, WriteContext, Written};
 use boxoffice_api::wire::{Rfc3339, Text, money};
 use boxoffice_cluster_config::groups::CATALOG;
@@ -16,6 +15,7 @@ use boxoffice_ledger::model::orders::OpenAttempt;
 use boxoffice_ledger::outcome::CatalogOutcome;
 use boxoffice_ledger::states::AttemptState;
 use boxoffice_ledger::time::Timestamp;
+use boxoffice_macros::async_trait;
 use futures::future::{join_all, try_join_all};
 use futures::{StreamExt, TryStreamExt, stream};
 

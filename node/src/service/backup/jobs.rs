@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{
     BackendResult, BackupStatus, BackupView, Backups, Context, Failure, Metric, Read, RecoveryView, Sample, WriteContext, Written,
 };
@@ -15,6 +14,7 @@ use boxoffice_ledger::ids::BackupId;
 use boxoffice_ledger::model::backup::BackupCommand;
 use boxoffice_ledger::outcome::CatalogOutcome;
 use boxoffice_ledger::time::Timestamp;
+use boxoffice_macros::async_trait;
 
 use crate::backup::chain::{ClusterInfo, Cut, GroupHistory, Source};
 use crate::backup::location::default_dir;

@@ -1,6 +1,5 @@
 //! Sales at the box office. Staff hold the seats, and one entry sells them to a new guest. The payment provider is not involved.
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{
     BackendResult, Booking, Context, Failure, HoldInput, InPersonSale, Payment, Person, Read, Reservations, WriteContext, Written,
 };
@@ -9,6 +8,7 @@ use boxoffice_ledger::ids::{EventId, HoldId, OrderId, Slot, UserId};
 use boxoffice_ledger::model::orders::InPerson;
 use boxoffice_ledger::outcome::{HoldInfo, SeatOutcome};
 use boxoffice_ledger::seats::{Reservation, SeatLedger};
+use boxoffice_macros::async_trait;
 use boxoffice_search::NameQuery;
 
 use super::hold::{check_same_slot, hold_of};

@@ -2,7 +2,6 @@
 
 use std::time::Instant;
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{
     BackendResult, Booking, Caller, Context, Failure, HoldInput, HoldView, Read, Revision, SaleRound, SaleStage, WriteContext, Written,
 };
@@ -15,6 +14,7 @@ use boxoffice_ledger::outcome::{HoldInfo, Rejection, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::Now;
+use boxoffice_macros::async_trait;
 use tokio::sync::{Semaphore, SemaphorePermit};
 
 use crate::booking::overload::{Arrival, HoldPermit, Pace};

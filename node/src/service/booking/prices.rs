@@ -1,6 +1,5 @@
 //! Prices that change over time: public reads, and new policies from the event's coordinators. The event's group decides.
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{
     BackendResult, Context, Failure, PolicyChange, PriceHistory, PricePosition, PricesView, Pricing, Read, WriteContext, Written,
 };
@@ -11,6 +10,7 @@ use boxoffice_ledger::model::pricing::Policy;
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::{EventSale, SeatLedger};
+use boxoffice_macros::async_trait;
 
 use crate::service::catalog::events::invalid;
 use crate::service::{Service, audited, refused};

@@ -1,6 +1,5 @@
 //! Promo codes and allocations. The event's group decides; the catalog says who owns the event.
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{
     AllocationInput, BackendResult, Caller, Context, Failure, Freshness, Page, PromoView, Promotions, Read, WriteContext, Written,
 };
@@ -9,6 +8,7 @@ use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::promos::PromoAction;
 use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::{AllocationView, EventSale, Promo, SeatLedger, Tally};
+use boxoffice_macros::async_trait;
 
 use crate::service::catalog::events::bad_cursor;
 use crate::service::{Applied, Service, audited, refused};

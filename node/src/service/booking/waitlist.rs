@@ -1,10 +1,10 @@
 //! Waiting lists. The event's group offers the seats that come back to the people on the list.
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{BackendResult, Caller, Context, Failure, Read, WaitlistInput, Waitlists, WriteContext, Written};
 use boxoffice_ledger::command::QueueCommand;
 use boxoffice_ledger::ids::{EventId, UserId};
 use boxoffice_ledger::seats::{SeatLedger, WaitlistView};
+use boxoffice_macros::async_trait;
 use futures::future::try_join_all;
 
 use crate::service::Service;

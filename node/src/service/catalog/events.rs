@@ -3,7 +3,6 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{
     BackendResult, Caller, Catalog, Context, EventFilter, EventInput, EventView, Events, Failure, ManagedEvent, Page, Problem, Read,
     SavedEvent, When, WriteContext, Written,
@@ -18,6 +17,7 @@ use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::Timestamp;
+use boxoffice_macros::async_trait;
 use boxoffice_raft::crash_point;
 use futures::future::try_join_all;
 

@@ -7,7 +7,6 @@ pub(super) mod names;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{
     BackendResult, Caller, Context, Freshness, ImportItem, ImportOutcome, ImportPlace, ImportReport, ImportTally, Imports, Problem,
     Revision, Written,
@@ -19,6 +18,7 @@ use boxoffice_ledger::ids::{EventId, PerformerId, PlanHash, Request, RequestId, 
 use boxoffice_ledger::model::plan::encode_plan;
 use boxoffice_ledger::model::plan::{Area, Level, LevelIndex, Plan, Point};
 use boxoffice_ledger::outcome::{CatalogOutcome, Rejection};
+use boxoffice_macros::async_trait;
 use futures::{StreamExt, TryStreamExt, stream};
 
 use super::events::check_role;

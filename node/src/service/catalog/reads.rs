@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{
     BackendResult, Context, EventAvailability, Freshness, Read, ReadPosition, Reads, Revision, SaleView, SeatMap,
 };
@@ -11,6 +10,7 @@ use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::EventStatus;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::money::{Currency, Money};
+use boxoffice_macros::async_trait;
 
 use crate::service::Service;
 

@@ -2,7 +2,6 @@
 
 use std::time::Instant;
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{
     Availability, BackendResult, Bound, Context, Facet, FacetCounts, FacetValue, Failure, FoundEvent, Freshness, Read, Revision, SaleStage,
     Search, SearchQuery, SearchResults, Suggestion, SuggestionKind,
@@ -13,6 +12,7 @@ use boxoffice_ledger::command::EventStatus;
 use boxoffice_ledger::ids::{EventId, VenueId};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::time::Timestamp;
+use boxoffice_macros::async_trait;
 use boxoffice_search as search;
 
 use super::events::bad_cursor;

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{
     BackendResult, Catalog, Context, Failure, Freshness, Page, PerformerInput, Read, SaleRound, SaleStage, SeatMap, SectionCount,
     VenueInput, WriteContext, Written,
@@ -15,6 +14,7 @@ use boxoffice_ledger::ids::{EventId, PerformerId, PlanHash, Slot, VenueId};
 use boxoffice_ledger::model::plan::Plan;
 use boxoffice_ledger::model::plan::encode_plan;
 use boxoffice_ledger::outcome::CatalogOutcome;
+use boxoffice_macros::async_trait;
 use parking_lot::MutexGuard;
 
 use super::events::{bad_cursor, check_role, invalid};

@@ -1,6 +1,5 @@
 //! The change feed: which groups a client follows, and from which position. The changes come from the journal of any holder.
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{After, BackendResult, Caller, ChangeFeed, ChangeFilter, ChangePage, ChangeView, Context, Failure};
 use boxoffice_api::changes::{event as event_of, kind, wants};
 use boxoffice_cluster_config::groups::CATALOG;
@@ -10,6 +9,7 @@ use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::change::{Change, ChangeId};
 use boxoffice_ledger::model::journal::JournalRow;
 use boxoffice_ledger::money::Currency;
+use boxoffice_macros::async_trait;
 use boxoffice_raft::group::Group;
 use futures::future::try_join_all;
 use tokio::sync::watch;

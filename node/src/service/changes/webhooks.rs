@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{
     BackendResult, Caller, Context, DeliveryView, Failure, Freshness, Read, Replay, Replayed, WebhookAdmin, WebhookInput, WebhookPatch,
     WebhookView, WriteContext, Written,
@@ -18,6 +17,7 @@ use boxoffice_ledger::model::change::ChangeId;
 use boxoffice_ledger::model::webhooks::{Webhook, WebhookCommand};
 use boxoffice_ledger::outcome::CatalogOutcome;
 use boxoffice_ledger::time::Timestamp;
+use boxoffice_macros::async_trait;
 
 use super::feed::Scope;
 use crate::changes::journal::WHOLE;

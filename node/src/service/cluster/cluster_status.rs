@@ -5,12 +5,12 @@
 
 use std::time::Duration;
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{BackendResult, Backups, ClusterStatus, Diagnostics, Failure, GroupHealth, NodeHealth, NodeReport, Verdict};
 use boxoffice_api::wire::Named;
 use boxoffice_cluster_config::groups::Shard;
 use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_ledger::model::members::Member;
+use boxoffice_macros::async_trait;
 use boxoffice_raft::peers::blobs::{BlobHash, Blobs, Piece};
 use futures::future::join_all;
 

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{BackendResult, Context, Failure, Finding, Freshness, GroupCheck, Inspection, LogPage, Read};
 use boxoffice_cluster_config::groups::GroupKind;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::time::Timestamp;
+use boxoffice_macros::async_trait;
 use tokio::sync::Semaphore;
 
 use crate::cluster::inspect::check::{Compared, Expected};

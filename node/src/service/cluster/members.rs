@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{
     Address, BackendResult, Bootstrapped, Caller, ClusterStatus, Context, Failure, Freshness, Invited, Joined, MemberView, Membership,
     Read, Revision, WriteContext, Written,
@@ -18,6 +17,7 @@ use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::members::{Member, MemberCommand, MemberState};
 use boxoffice_ledger::outcome::{CatalogOutcome, Rejection};
 use boxoffice_ledger::time::{Millis, Timestamp};
+use boxoffice_macros::async_trait;
 use boxoffice_raft::group::Group;
 use boxoffice_raft::group::membership::MembershipError;
 use boxoffice_raft::peers::bootstrap::BootstrapError;

@@ -6,10 +6,10 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{BackendResult, Caller, Context, MediaFile, MediaLibrary, StoredMedia};
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::MediaHash;
+use boxoffice_macros::async_trait;
 use bytes::Bytes;
 
 use super::Service;

@@ -1,11 +1,11 @@
 //! The money of each payment, once from the ledgers and once from the provider, for `boxoffice check payments`.
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{BackendResult, Context, Failure, Page, PaymentAmounts, PaymentRecord, PaymentRecords, Read};
 use boxoffice_ledger::ids::{EventId, OrderId};
 use boxoffice_ledger::model::orders::{Attempt, DisputeState, Order, Refund};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::states::AttemptState;
+use boxoffice_macros::async_trait;
 use futures::future::try_join_all;
 
 use crate::payments::{NoResponse, ProviderPayment, ProviderStatus};

@@ -16,11 +16,11 @@ mod refund;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use async_trait::async_trait;
 use boxoffice_api::backend::Context;
 use boxoffice_api::cache::Cache;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::ids::AttemptId;
+use boxoffice_macros::async_trait;
 use tokio::sync::{Mutex, Semaphore};
 
 use crate::payments::health::EventStats;

@@ -1,6 +1,5 @@
 //! Orders as buyers and staff see them.
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{
     AttemptView, BackendResult, Caller, Context, DisputeView, Failure, Incidents, OrderView, Orders, Progress, Read, RefundCounts,
     RefundView, SaleStage, SaleStatus,
@@ -11,6 +10,7 @@ use boxoffice_ledger::ids::{EventId, OrderId, TicketId};
 use boxoffice_ledger::model::orders::{Attempt, DisputeState, Order, Refund, Takings};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::states::AttemptState;
+use boxoffice_macros::async_trait;
 
 use super::reconcile::StepOutcome;
 use crate::payments::Origin;

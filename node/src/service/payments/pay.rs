@@ -3,7 +3,6 @@
 
 use std::time::{Duration, Instant};
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{
     BackendResult, Booking, Caller, Context, Failure, Freshness, HoldView, InPersonSale, Payment, Payments, Progress, Revision,
     WriteContext, Written,
@@ -17,6 +16,7 @@ use boxoffice_ledger::outcome::{HoldInfo, Rejection, SeatOutcome};
 use boxoffice_ledger::requests;
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::{AttemptState, HoldState};
+use boxoffice_macros::async_trait;
 use boxoffice_raft::crash_point;
 
 use super::orders::progress;

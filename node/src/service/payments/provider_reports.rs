@@ -6,12 +6,12 @@
 
 use std::sync::atomic::Ordering::Relaxed;
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{BackendResult, Context, Failure, Freshness, PaymentMessages, Problem};
 use boxoffice_ledger::model::orders::{Attempt, Order, RefundReport};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::states::{AttemptState, RefundState};
 use boxoffice_ledger::time::Steady;
+use boxoffice_macros::async_trait;
 
 use super::reconcile::StepOutcome;
 use crate::payments::events::{ProviderEvent, Subject};

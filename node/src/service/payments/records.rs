@@ -7,7 +7,6 @@ mod report;
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{
     BackendResult, Caller, Context, EventView, Events, Failure, Found, Freshness, People, Person, Read, RecordQuery, Records, Report,
     TicketView, WriteContext, Written,
@@ -22,6 +21,7 @@ use boxoffice_ledger::model::tickets::TicketState;
 use boxoffice_ledger::outcome::{CatalogOutcome, Rejection};
 use boxoffice_ledger::seats::{EventSale, WaitlistView};
 use boxoffice_ledger::states::OrderState;
+use boxoffice_macros::async_trait;
 use futures::future::join_all;
 
 use crate::new_id;

@@ -4,7 +4,6 @@
 //! even if the provider has forgotten its key, and refunds that others made there are taken into account. The key only has to protect
 //! requests that overlap.
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{
     BackendResult, Caller, Context, Failure, Freshness, OrderOptions, Read, RefundInput, RefundView, Refunds, WriteContext, Written,
 };
@@ -19,6 +18,7 @@ use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::{EventSale, RefundRequest, SeatLedger};
 use boxoffice_ledger::states::RefundState;
 use boxoffice_ledger::time::Timestamp;
+use boxoffice_macros::async_trait;
 use boxoffice_raft::crash_point;
 
 use super::orders::refund_view;

@@ -4,7 +4,6 @@
 use std::io;
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{
     BackendResult, Caller, Context, DrawView, Failure, Freshness, Joining, Page, QueuePlace, QueueProof, QueueStatus, QueueView, Queues,
     Read, Revision, SaleRound, SaleStage, WriteContext, Written,
@@ -22,6 +21,7 @@ use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
 use boxoffice_ledger::seats::{EventSale, Inside, Queue, QueueEntry, QueueState, SeatLedger};
 use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::{Millis, Timestamp};
+use boxoffice_macros::async_trait;
 use bytes::Bytes;
 
 use crate::process::blocking::blocking;

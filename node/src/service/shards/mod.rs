@@ -15,7 +15,6 @@ use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{
     BackendResult, Context, Failure, ForwardedRequest, ForwardedResponse, Freshness, Headers, Metric, Owner, Shards,
 };
@@ -23,6 +22,7 @@ use boxoffice_api::server::api::Api;
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
 use boxoffice_ledger::ids::{EventId, UserId};
 use boxoffice_ledger::model::members::MemberState;
+use boxoffice_macros::async_trait;
 use boxoffice_raft::peers::calls::{Answer, Holder};
 use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt};

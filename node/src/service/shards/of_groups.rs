@@ -5,7 +5,6 @@ use std::ops::Range;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{BackendResult, Context, Failure, Freshness, Read, Revision};
 use boxoffice_cluster_config::groups::GroupKind;
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
@@ -14,6 +13,7 @@ use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::change::ChangeId;
 use boxoffice_ledger::model::journal::JournalRow;
 use boxoffice_ledger::requests::{Lookup, Requests};
+use boxoffice_macros::async_trait;
 use boxoffice_raft::group::membership::{MembershipStep, TargetMembers};
 use boxoffice_raft::group::status::Role;
 use boxoffice_raft::log::{Entry, EntryId};

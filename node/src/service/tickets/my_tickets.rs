@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{
     BackendResult, Caller, Catalog, Context, EventView, Failure, Freshness, Page, Read, TicketFilter, TicketFormat, TicketPage, TicketView,
     Tickets, When,
@@ -13,6 +12,7 @@ use boxoffice_ledger::command::{Delivery, OrderRecord};
 use boxoffice_ledger::ids::{OrderId, TicketId, UserId};
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
 use boxoffice_ledger::outcome::Rejection;
+use boxoffice_macros::async_trait;
 use bytes::Bytes;
 
 use crate::service::catalog::events::bad_cursor;

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{
     BackendResult, Caller, Context, EventView, Failure, Found, Freshness, GateInput, GateView, Gates, OfflineScan, Read, RecordQuery,
     Revision, ScanInput, ScanMethod, ScanReport, ScanView, TicketKey, Uploaded, WriteContext, Written,
@@ -16,6 +15,7 @@ use boxoffice_ledger::model::tickets::{Claim, Direction, Reentry, Scan, ScanReas
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::seats::Gate;
 use boxoffice_ledger::time::{Millis, Timestamp};
+use boxoffice_macros::async_trait;
 
 use crate::service::catalog::event_input::part_of;
 use crate::service::catalog::events::invalid;

@@ -1,7 +1,6 @@
 //! Transfers of tickets between accounts. The event's group owns the ticket and decides. It informs the groups of both owners through its
 //! outbox, and the owner's group queues the e-mails about offers.
 
-use async_trait::async_trait;
 use boxoffice_api::backend::{
     BackendResult, Caller, Context, Failure, Freshness, Page, Read, TicketPage, TicketView, Transfer, Transfers, WriteContext, Written,
 };
@@ -11,6 +10,7 @@ use boxoffice_ledger::model::orders::order_of;
 use boxoffice_ledger::model::tickets::{OFFER_TTL, TicketAction, TicketOutcome, TicketRecord, TicketState};
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
+use boxoffice_macros::async_trait;
 
 use crate::new_id;
 use crate::service::catalog::events::invalid;

@@ -8,10 +8,10 @@
 
 use std::sync::Arc;
 
-use async_trait::async_trait;
 use boxoffice_ledger::ids::AttemptId;
 use boxoffice_ledger::model::orders::RefundReport;
 use boxoffice_ledger::money::Currency;
+use boxoffice_macros::async_trait;
 use boxoffice_raft::testing::planted::has;
 
 use crate::new_id;

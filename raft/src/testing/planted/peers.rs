@@ -13,7 +13,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use async_trait::async_trait;
+use boxoffice_macros::async_trait;
 use tokio::time::timeout;
 
 use super::has;
