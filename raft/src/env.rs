@@ -97,11 +97,11 @@ pub enum Lane {
 
 /// A call to a peer. Opaque to transports.
 #[derive(Clone, Debug)]
-pub struct PeerRequest(pub(crate) proto::Request);
+pub struct PeerRequest(pub proto::Request);
 
 /// A peer's response. Opaque to transports.
 #[derive(Clone, Debug)]
-pub struct PeerReply(pub(crate) proto::Reply);
+pub struct PeerReply(pub proto::Reply);
 
 impl PeerRequest {
     /// The node that sends the request.

@@ -50,6 +50,3 @@ mod proto {
     #![allow(missing_docs, clippy::all)]
     include!("../generated/boxoffice.peer.rs");
 }
-
-#[cfg(test)]
-mod tests;

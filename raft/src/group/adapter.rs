@@ -42,7 +42,7 @@ pub struct GroupContext {
     /// The incarnation of the cluster that the data belongs to.
     pub incarnation: Arc<Incarnation>,
     pub progress: Arc<Progress>,
-    pub(crate) time: Arc<ClusterTime>,
+    pub time: Arc<ClusterTime>,
     pub snapshots: Arc<Store>,
     /// Shows whether the disk has room. Snapshots wait until it has.
     pub log: Log,

@@ -62,8 +62,8 @@ pub struct GroupCore {
     pub snapshots: Arc<Store>,
     pub synced: Arc<SyncedGroup>,
     pub context: GroupContext,
-    pub(crate) peers: Arc<PeerClient>,
-    pub(crate) time: Arc<ClusterTime>,
+    pub peers: Arc<PeerClient>,
+    pub time: Arc<ClusterTime>,
     pub queue: Arc<Queue>,
     pub reads: ReadRounds,
     /// The runtime for the tasks of this group.
@@ -101,7 +101,7 @@ pub struct Parts {
     pub tuning: Tuning,
     pub founders: Vec<u64>,
     pub context: GroupContext,
-    pub(crate) peers: Arc<PeerClient>,
+    pub peers: Arc<PeerClient>,
     pub runtime: Handle,
 }
 

@@ -157,7 +157,7 @@ impl Group {
     }
 
     /// Whether no leader is known, or the last contact with it is older than its lease. On the leader, contact with a quorum counts.
-    pub(crate) fn is_out_of_touch(&self) -> bool {
+    pub fn is_out_of_touch(&self) -> bool {
         let lease = Duration::from_millis(self.core.tuning.election_max_ms);
         self.core.leadership().leader.is_none() || self.core.contact_age().is_none_or(|age| age > lease)
     }

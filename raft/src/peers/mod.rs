@@ -38,7 +38,7 @@ const SLOW_FOR: Duration = Duration::from_secs(10);
 
 /// Why a call failed.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum CallError {
+pub enum CallError {
     /// The peer did not receive the call.
     #[error("not sent: {0}")]
     NotSent(String),
@@ -52,7 +52,7 @@ pub(crate) enum CallError {
 
 /// The health of a peer, from its last response to a ping.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Health {
+pub struct Health {
     /// When the peer last responded.
     pub heard: Instant,
     /// Whether its disk has room.
@@ -60,7 +60,7 @@ pub(crate) struct Health {
 }
 
 /// Calls the peers of this node, and admits their calls.
-pub(crate) struct PeerClient {
+pub struct PeerClient {
     transport: Arc<dyn Peers>,
     cluster: Bytes,
     node: u64,

@@ -2,4 +2,6 @@
 
 pub mod crash;
 pub mod fuzz;
+#[doc(hidden)]
+pub mod internals;
 pub mod planted;

@@ -38,7 +38,7 @@ const CATCH_UP_MAX: Duration = Duration::from_secs(10);
 const LOG_EVERY: Duration = Duration::from_secs(60);
 
 /// The clock for stamps. All values are in microseconds.
-pub(crate) struct ClusterTime {
+pub struct ClusterTime {
     clock: Arc<dyn WallClock>,
     start: Instant,
     members: AtomicUsize,

@@ -5,6 +5,16 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
+use boxoffice_raft::disk::{Disk, SimDisk};
+use boxoffice_raft::env::{Env, Lane, PeerError, PeerReply, PeerRequest, PeerService, Peers};
+use boxoffice_raft::error::{ProposeError, StartError};
+use boxoffice_raft::group::{Committed, Group};
+use boxoffice_raft::node::RaftNode;
+use boxoffice_raft::options::{Listen, RaftOptions, Tuning};
+use boxoffice_raft::peers::address_book::AddressBook;
+use boxoffice_raft::peers::bootstrap::{BootstrapError, prepare};
+use boxoffice_raft::testing::internals::proto;
+use boxoffice_raft::state_machine::Machines;
 use boxoffice_cluster_config::groups::Shard;
 use boxoffice_cluster_config::ids::{ClusterId, ClusterName, GroupId, NodeId};
 use boxoffice_macros::async_trait;
@@ -16,16 +26,6 @@ use tokio::task::JoinSet;
 use tokio::time::Instant;
 
 use super::counter::{Counter, State};
-use crate::disk::{Disk, SimDisk};
-use crate::env::{Env, Lane, PeerError, PeerReply, PeerRequest, PeerService, Peers};
-use crate::error::{ProposeError, StartError};
-use crate::group::{Committed, Group};
-use crate::node::RaftNode;
-use crate::options::{Listen, RaftOptions, Tuning};
-use crate::peers::address_book::AddressBook;
-use crate::peers::bootstrap::{BootstrapError, prepare};
-use crate::proto;
-use crate::state_machine::Machines;
 
 /// How long a test waits for something that must happen.
 pub const SOON: Duration = Duration::from_secs(60);

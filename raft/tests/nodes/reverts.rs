@@ -2,14 +2,14 @@
 
 use std::time::Duration;
 
+use boxoffice_raft::disk::SimDisk;
+use boxoffice_raft::log::{Entry, EntryId};
+use boxoffice_raft::testing::internals::proto::request::Body;
+use boxoffice_raft::testing::internals::{encode_batch, core_of};
 use tokio::sync::oneshot;
 use tokio::time::Instant;
 
 use super::cluster::{Cluster, eventually, quick};
-use crate::codec::encode_batch;
-use crate::disk::SimDisk;
-use crate::log::{Entry, EntryId};
-use crate::proto::request::Body;
 
 const GROUP: u32 = 1;
 
@@ -56,7 +56,7 @@ impl Scenario {
     /// has no lease and accepts no commands, so this writes into its log.
     async fn revert_and_write(&mut self) {
         self.revert();
-        let core = self.cluster.group(self.saved, GROUP).core;
+        let core = core_of(&self.cluster.group(self.saved, GROUP));
         let last = core.group_log.state().last.expect("it has entries");
         let batch = encode_batch(core.progress.clock.next(core.time.now_us()), vec!["+100".into()]);
         let (done, written) = oneshot::channel();

@@ -2,12 +2,13 @@
 
 use std::time::Duration;
 
+use boxoffice_raft::error::{ProposeError, ReadError};
+use boxoffice_raft::group::status::Role;
+use boxoffice_raft::testing::internals::{core_of};
 use bytes::Bytes;
 use tokio::time::Instant;
 
 use super::cluster::{Cluster, SOON, Writers, eventually, quick, sum};
-use crate::error::{ProposeError, ReadError};
-use crate::group::status::Role;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_killed_leader_costs_no_acknowledged_command() {
@@ -34,7 +35,7 @@ async fn a_killed_leader_costs_no_acknowledged_command() {
         }
         for node in 1..=3 {
             cluster.kill(node);
-            cluster.disks.insert(node, crate::disk::SimDisk::new());
+            cluster.disks.insert(node, boxoffice_raft::disk::SimDisk::new());
         }
         cluster = Cluster::new(1, quick()).await;
     }
@@ -65,7 +66,7 @@ async fn after_a_power_failure_of_all_nodes_everything_is_back() {
             written.check(&cluster.state(node, 0));
         }
         for node in 1..=3 {
-            cluster.disks.insert(node, crate::disk::SimDisk::new());
+            cluster.disks.insert(node, boxoffice_raft::disk::SimDisk::new());
         }
         cluster = Cluster::new(2, quick()).await;
     }
@@ -116,7 +117,7 @@ async fn a_group_whose_core_died_is_reopened_from_the_log() {
     cluster.add(1, 1, 5).await.expect("healthy");
     cluster.converge(1).await;
     for node in 1..=3 {
-        cluster.group(node, 1).core.raft().expect("running").shutdown().await.expect("its tasks end");
+        core_of(&cluster.group(node, 1)).raft().expect("running").shutdown().await.expect("its tasks end");
         eventually("the group to be reopened", || {
             let status = cluster.group(node, 1).status();
             status.reopened == 1 && status.role != Role::Stopped
@@ -179,7 +180,7 @@ async fn no_node_stamps_before_the_clocks_of_a_quorum_are_known() {
     let mut cluster = Cluster::new(1, quick()).await;
     cluster.add(1, 0, 1).await.expect("healthy");
     (1..=3).for_each(|node| cluster.kill(node));
-    cluster.wires.refuse(|request| matches!(request.body, Some(crate::proto::request::Body::Ping(_))));
+    cluster.wires.refuse(|request| matches!(request.body, Some(boxoffice_raft::testing::internals::proto::request::Body::Ping(_))));
     (1..=3).for_each(|node| cluster.start(node));
     // Pings exchange clocks and check starts. Without them, no node can even lead.
     let early = cluster.group(1, 0).propose(Bytes::from_static(b"+2"), Instant::now() + Duration::from_millis(1500)).await;

@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
+use boxoffice_raft::disk::SimDisk;
+use boxoffice_raft::peers::bootstrap::BootstrapError::{Refused, Unavailable};
 use boxoffice_cluster_config::ids::NodeId;
 use tokio::time::Instant;
 
 use super::cluster::{Cluster, bootstrap, eventually, quick, sum};
-use crate::disk::SimDisk;
-use crate::peers::bootstrap::BootstrapError::{Refused, Unavailable};
 
 fn wipe(cluster: &mut Cluster, node: u64) {
     cluster.kill(node);

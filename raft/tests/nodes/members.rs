@@ -2,15 +2,15 @@
 
 use std::collections::BTreeSet;
 
+use boxoffice_raft::group::membership::{MembershipError, MembershipStep, TargetMembers};
+use boxoffice_raft::options::Tuning;
+use boxoffice_raft::testing::internals::{Membership, core_of};
 use boxoffice_cluster_config::ids::NodeId;
 use openraft::EntryPayload;
 use openraft::impls::EmptyNode;
 use tokio::time::Instant;
 
 use super::cluster::{Cluster, SOON, Writers, eventually, quick};
-use crate::group::membership::{MembershipError, MembershipStep, TargetMembers};
-use crate::options::Tuning;
-use crate::types::Membership;
 
 /// Frequent snapshots and a short log, so that a node that joins late needs a snapshot.
 fn forgetful() -> Tuning {
@@ -145,7 +145,7 @@ async fn an_interrupted_change_is_completed_by_the_next_leader() {
     let kept: Vec<u64> = (1..=3).filter(|node| *node != leader).chain([4]).collect();
     let nodes = (1..=4).map(|node| (node, EmptyNode::new())).collect::<std::collections::BTreeMap<_, _>>();
     let joint = Membership::new(vec![BTreeSet::from([1, 2, 3]), kept.iter().copied().collect()], nodes).expect("sound");
-    let raft = cluster.group(leader, 0).core.raft().expect("running");
+    let raft = core_of(&cluster.group(leader, 0)).raft().expect("running");
     raft.append_membership(joint, EntryPayload::Blank, []).await.expect("both sets are there");
     cluster.kill(leader);
     cluster.leader(0).await;

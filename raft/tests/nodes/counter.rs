@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::sync::Arc;
 
+use boxoffice_raft::state_machine::{Frozen, Halt, Position, Stamp, StateMachine};
 use bytes::Bytes;
 use parking_lot::Mutex;
 
-use crate::state_machine::{Frozen, Halt, Position, Stamp, StateMachine};
 
 /// The state of a counter.
 #[derive(Clone, Default, Debug)]

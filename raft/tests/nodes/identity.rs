@@ -3,18 +3,18 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use boxoffice_raft::disk::SimDisk;
+use boxoffice_raft::env::{Env, PeerRequest};
+use boxoffice_raft::error::StartError;
+use boxoffice_raft::node::RaftNode;
+use boxoffice_raft::options::RaftOptions;
+use boxoffice_raft::testing::internals::proto::{self, refused::Reason, reply, request};
+use boxoffice_raft::state_machine::Machines;
 use boxoffice_cluster_config::ids::{ClusterName, GroupId, NodeId};
 use tokio::time::Instant;
 
 use super::cluster::{Cluster, cluster_name, eventually, quick};
 use super::counter::Counter;
-use crate::disk::SimDisk;
-use crate::env::{Env, PeerRequest};
-use crate::error::StartError;
-use crate::node::RaftNode;
-use crate::options::RaftOptions;
-use crate::proto::{self, refused::Reason, reply, request};
-use crate::state_machine::Machines;
 
 fn ping(cluster: &str, cluster_id: u64, from: u64, to: u64) -> proto::Request {
     let body = Some(request::Body::Ping(proto::Ping::default()));

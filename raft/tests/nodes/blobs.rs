@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use boxoffice_raft::peers::blobs::{BlobHash, BlobPeers, Blobs, NoResponse, PIECE_BYTES_MAX, Piece};
 use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_macros::async_trait;
 use bytes::Bytes;
 use parking_lot::Mutex;
 
 use super::cluster::{Cluster, SOON, quick};
-use crate::peers::blobs::{BlobHash, BlobPeers, Blobs, NoResponse, PIECE_BYTES_MAX, Piece};
 
 const HASH: BlobHash = [7; 32];
 

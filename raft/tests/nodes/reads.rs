@@ -4,11 +4,11 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
+use boxoffice_raft::error::ReadError;
 use bytes::Bytes;
 use tokio::time::Instant;
 
 use super::cluster::{Cluster, SOON, quick};
-use crate::error::ReadError;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_read_on_any_node_shows_what_was_acknowledged_before_it() {

@@ -2,13 +2,13 @@
 
 use std::time::Duration;
 
+use boxoffice_raft::error::TransferError;
+use boxoffice_raft::options::Tuning;
+use boxoffice_raft::testing::internals::proto::request::Body;
 use boxoffice_cluster_config::ids::NodeId;
 use tokio::time::{Instant, timeout};
 
 use super::cluster::{Cluster, SOON, eventually, quick};
-use crate::error::TransferError;
-use crate::options::Tuning;
-use crate::proto::request::Body;
 
 /// Node 1 leads, and no election timeout passes during a test.
 async fn without_timeouts() -> Cluster {

@@ -3,16 +3,16 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use boxoffice_raft::error::ProposeError;
+use boxoffice_raft::options::Tuning;
+use boxoffice_raft::testing::internals::proto::request;
+use boxoffice_raft::testing::internals::{Proposal, core_of};
 use boxoffice_cluster_config::request_tag::RequestTag;
 use bytes::Bytes;
 use tokio::time::Instant;
 use tracing::Span;
 
 use super::cluster::{Cluster, SOON, eventually, quick, sum, undisturbed};
-use crate::error::ProposeError;
-use crate::group::queue::Proposal;
-use crate::options::Tuning;
-use crate::proto::request;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_command_is_executed_through_any_node() {
@@ -72,10 +72,10 @@ async fn a_full_queue_and_a_large_command_are_refused_at_once() {
             resets_time: false,
         };
         // A leader without its peers commits nothing. Once the maximum number of batches is in flight, further commands stay in the queue.
-        let fill = || group.core.queue.push(proposal()).map(|more| waiting.lock().push(more));
+        let fill = || core_of(&group).queue.push(proposal()).map(|more| waiting.lock().push(more));
         eventually("its batch slots to fill", || {
             let _ = fill();
-            !group.core.queue.has_free_slot()
+            !core_of(&group).queue.has_free_slot()
         })
         .await;
         while fill().is_ok() {}

@@ -3,11 +3,11 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use boxoffice_raft::disk::Disk;
+use boxoffice_raft::options::Tuning;
 use tokio::time::Instant;
 
 use super::cluster::{Cluster, DATA_DIR, SOON, Writers, eventually, quick, retry};
-use crate::disk::Disk;
-use crate::options::Tuning;
 
 /// Frequent snapshots and a short log.
 fn forgetful() -> Tuning {

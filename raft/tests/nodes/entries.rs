@@ -3,10 +3,11 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use boxoffice_raft::entries::Content;
+use boxoffice_raft::options::Tuning;
+use boxoffice_raft::storage::data_dir::{DataDir, DataDirError, ReplayedEntry, Until};
+
 use super::cluster::{Cluster, DATA_DIR, cluster_name, eventually, quick};
-use crate::entries::Content;
-use crate::options::Tuning;
-use crate::storage::data_dir::{DataDir, DataDirError, ReplayedEntry, Until};
 
 fn open(cluster: &Cluster, node: u64) -> Result<DataDir, DataDirError> {
     DataDir::open_on(Arc::new(cluster.disks[&node].clone()), Path::new(DATA_DIR))
@@ -28,7 +29,7 @@ async fn a_stopped_nodes_directory_contains_the_history_of_its_group() {
     assert_eq!((alive[0].index, alive.last().map(|last| last.index)), (0, Some(applied)));
     assert!(matches!(alive[0].content, Content::Membership { .. }), "{:?}", alive[0]);
     assert_eq!(cluster.group(2, 0).entries(3, 2).expect("a whole log"), alive[3..5]);
-    assert!(matches!(open(&cluster, 2), Err(DataDirError::Log(crate::log::LogError::InUse { .. }))));
+    assert!(matches!(open(&cluster, 2), Err(DataDirError::Log(boxoffice_raft::log::LogError::InUse { .. }))));
 
     let stopped = cluster.nodes.remove(&2).expect("it runs");
     cluster.wires.unplug(2);

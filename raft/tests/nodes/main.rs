@@ -1,5 +1,7 @@
 //! Tests with whole nodes in one process: a counter as the state machine, a transport that can fail, and disks that lose power.
 
+#![allow(clippy::unwrap_used)]
+
 mod blobs;
 mod bootstrap;
 mod cluster;

@@ -5,6 +5,10 @@ use std::ops::RangeInclusive;
 use std::path::Path;
 use std::sync::Arc;
 
+use boxoffice_raft::env::{Lane, PeerError, PeerReply, PeerRequest, PeerService, Peers};
+use boxoffice_raft::peers::address_book::AddressBook;
+use boxoffice_raft::testing::internals::proto::{self, reply, request};
+use boxoffice_raft::testing::internals::{Refusals, GrpcPeers, PeerAcceptor, Security, serve};
 use boxoffice_cluster_config::ids::{ClusterName, NodeId};
 use boxoffice_cluster_config::tls::peer_name;
 use boxoffice_macros::async_trait;
@@ -18,11 +22,6 @@ use tokio::runtime::Handle;
 use tokio::time::timeout;
 
 use super::cluster::{SOON, cluster_name, eventually};
-use crate::env::{Lane, PeerError, PeerReply, PeerRequest, PeerService, Peers};
-use crate::peers::address_book::AddressBook;
-use crate::peers::refusals::Refusals;
-use crate::proto::{self, reply, request};
-use crate::transport::{GrpcPeers, PeerAcceptor, Security, serve};
 
 /// A CA and the certificates of some nodes.
 pub struct Certificates {

@@ -4,6 +4,13 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 
+use boxoffice_raft::disk::{Disk, SimDisk, is_full};
+use boxoffice_raft::env::SystemClock;
+use boxoffice_raft::log::{Entry, EntryId, FREE_BYTES_MIN, Log, LogOptions, Vote};
+use boxoffice_raft::testing::internals::proto::{LogId, SnapshotHead, SnapshotOffer};
+use boxoffice_raft::state_machine::Frozen;
+use boxoffice_raft::time::ClusterTime;
+use boxoffice_raft::testing::internals::{Adapter, GroupContext, LogStore, Progress, SnapshotEvery, Aligned, Store, Config};
 use boxoffice_cluster_config::ids::{ClusterName, GroupId};
 use openraft::testing::log::{StoreBuilder, Suite};
 use openraft_rt::deterministic_rng::DeterministicRng;
@@ -11,18 +18,6 @@ use tokio::sync::{Notify, Semaphore};
 
 use super::cluster::SOON;
 use super::counter::Counter;
-use crate::disk::{Disk, SimDisk, is_full};
-use crate::env::SystemClock;
-use crate::group::adapter::{Adapter, GroupContext};
-use crate::group::log_store::LogStore;
-use crate::group::progress::{Progress, SnapshotEvery};
-use crate::log::{Entry, EntryId, FREE_BYTES_MIN, Log, LogOptions, Vote};
-use crate::proto::{LogId, SnapshotHead, SnapshotOffer};
-use crate::runtime::Aligned;
-use crate::snapshot::store::Store;
-use crate::state_machine::Frozen;
-use crate::time::ClusterTime;
-use crate::types::Config;
 
 type Error = openraft::StorageError<Config>;
 

@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use boxoffice_raft::error::{ProposeError, ReadError};
+use boxoffice_raft::testing::internals::{group_to_hand_over, core_of};
 use boxoffice_cluster_config::ids::NodeId;
 use bytes::Bytes;
 use tokio::time::Instant;
 
 use super::cluster::{Cluster, SOON, eventually, quick, undisturbed};
-use crate::error::{ProposeError, ReadError};
-use crate::node::balance::group_to_hand_over;
 
 /// The leader that a node reports for a group.
 fn reported(cluster: &Cluster, node: u64, group: u32) -> Option<NodeId> {
@@ -20,7 +20,7 @@ fn reported(cluster: &Cluster, node: u64, group: u32) -> Option<NodeId> {
 async fn fill_disk(cluster: &Cluster, node: u64, observer: u64) {
     let disk = &cluster.disks[&node];
     disk.set_capacity(Some(disk.used()));
-    let is_seen = || cluster.group(observer, 0).core.peers.health(node, SOON).is_some_and(|seen| !seen.writable);
+    let is_seen = || core_of(&cluster.group(observer, 0)).peers.health(node, SOON).is_some_and(|seen| !seen.writable);
     eventually("two nodes to know of a full disk", || !cluster.nodes[&node].status().writable && is_seen()).await;
 }
 
@@ -94,7 +94,7 @@ async fn a_node_that_cannot_call_the_leader_reports_that() {
 async fn a_leader_with_a_full_disk_keeps_a_group_that_nobody_else_can_lead() {
     let heir = undisturbed(1, async |cluster| {
         let leader = cluster.leader(0).await;
-        let core = cluster.group(leader, 0).core;
+        let core = core_of(&cluster.group(leader, 0));
         cluster.wires.isolate(leader % 3 + 1);
         eventually("one node to be missing", || cluster.nodes[&leader].status().reachable.len() == 1).await;
         let disk = &cluster.disks[&leader];

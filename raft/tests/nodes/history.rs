@@ -5,6 +5,13 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use boxoffice_raft::disk::{Disk, SimDisk};
+use boxoffice_raft::env::Env;
+use boxoffice_raft::node::RaftNode;
+use boxoffice_raft::options::{Listen, RaftOptions, Tuning};
+use boxoffice_raft::peers::bootstrap::prepare;
+use boxoffice_raft::state_machine::{Frozen, Machines, Stamp, StateMachine};
+use boxoffice_raft::storage::history::{NewIncarnation, Seed, StoppedNode, batch_of, first_index, seed, seed_on};
 use boxoffice_cluster_config::ids::{ClusterId, GroupId, NodeId};
 use bytes::Bytes;
 use parking_lot::Mutex;
@@ -12,13 +19,6 @@ use tokio::time::Instant;
 
 use super::cluster::{Cluster, DATA_DIR, add_once, book, bootstrap, cluster_name, eventually, quick, sum};
 use super::counter::{Counter, State};
-use crate::disk::{Disk, SimDisk};
-use crate::env::Env;
-use crate::node::RaftNode;
-use crate::options::{Listen, RaftOptions, Tuning};
-use crate::peers::bootstrap::prepare;
-use crate::state_machine::{Frozen, Machines, Stamp, StateMachine};
-use crate::storage::history::{NewIncarnation, Seed, StoppedNode, batch_of, first_index, seed, seed_on};
 
 const GROUP: GroupId = GroupId(1);
 
@@ -64,7 +64,7 @@ fn replayed(dir: &Path) -> (Counter, Stamp) {
             next = entry.id.index + 1;
             if let Some((stamp, commands)) = batch_of(entry.payload).expect("one of ours") {
                 last = stamp.after(last);
-                let position = crate::state_machine::Position { incarnation: 0, group: GROUP, index: entry.id.index };
+                let position = boxoffice_raft::state_machine::Position { incarnation: 0, group: GROUP, index: entry.id.index };
                 counter.apply(position, last, &commands, None).expect("numbers");
             }
         }
@@ -118,7 +118,7 @@ fn restore(cluster: &mut Cluster, node: u64) {
     let restored = NewIncarnation { cluster: cluster_name(), incarnation: 1_700_000_000, members: [1, 2, 3].map(NodeId).to_vec() };
     for group in &cluster.groups {
         let (mut counter, stamp) = (Counter(Arc::default()), Stamp { at_us: 5, steady_us: 5, ..Stamp::default() });
-        let position = crate::state_machine::Position { incarnation: 0, group: *group, index: 1 };
+        let position = boxoffice_raft::state_machine::Position { incarnation: 0, group: *group, index: 1 };
         counter.apply(position, stamp, &[Bytes::from_static(b"+100")], None).expect("a number");
         let (digest, mut frozen) = (counter.digest(), counter.freeze());
         let seed = Seed { group: *group, stamp, digest, state: frozen.as_mut() };

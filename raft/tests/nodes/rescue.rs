@@ -4,18 +4,17 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, mpsc};
 
+use boxoffice_raft::disk::RealDisk;
+use boxoffice_raft::env::Env;
+use boxoffice_raft::log::{Entry, EntryId, Log, LogOptions};
+use boxoffice_raft::storage::history::History;
+use boxoffice_raft::storage::rescue::{Rescue, RescueError};
+use boxoffice_raft::testing::internals::{log_dir, Founding, Identity};
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
 use bytes::Bytes;
 use tempfile::TempDir;
 
 use super::cluster::cluster_name;
-use crate::disk::RealDisk;
-use crate::disk::files::log_dir;
-use crate::env::Env;
-use crate::log::{Entry, EntryId, Log, LogOptions};
-use crate::storage::history::History;
-use crate::storage::identity::{Founding, Identity};
-use crate::storage::rescue::{Rescue, RescueError};
 
 const GROUP: GroupId = GroupId(1);
 

@@ -4,6 +4,11 @@ use std::collections::BTreeMap;
 use std::net::TcpListener;
 use std::sync::Arc;
 
+use boxoffice_raft::env::Env;
+use boxoffice_raft::node::RaftNode;
+use boxoffice_raft::options::{Listen, RaftOptions, Tuning};
+use boxoffice_raft::testing::internals::proto;
+use boxoffice_raft::state_machine::Machines;
 use boxoffice_cluster_config::ids::{GroupId, NodeId};
 use boxoffice_cluster_config::request_tag::RequestTag;
 use boxoffice_tls::peers::Peers as TlsPeers;
@@ -13,11 +18,6 @@ use tokio::time::Instant;
 
 use super::cluster::{SOON, add_once, cluster_name, eventually, quick};
 use super::counter::Counter;
-use crate::env::Env;
-use crate::node::RaftNode;
-use crate::options::{Listen, RaftOptions, Tuning};
-use crate::proto;
-use crate::state_machine::Machines;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn three_nodes_talk_over_grpc() {

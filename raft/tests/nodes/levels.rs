@@ -2,11 +2,11 @@
 
 use std::time::Duration;
 
+use boxoffice_raft::error::StartError;
+use boxoffice_raft::peers::address_book::AddressBook;
 use tokio::time::Instant;
 
 use super::cluster::{Cluster, book, eventually, quick};
-use crate::error::StartError;
-use crate::peers::address_book::AddressBook;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_build_that_is_too_old_takes_no_part() {

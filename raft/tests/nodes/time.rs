@@ -1,15 +1,16 @@
 //! Timestamps: an effect has a later stamp than its cause, and a group that is ahead does not affect the others.
 
+use boxoffice_raft::env::Lane;
+use boxoffice_raft::group::Group;
+use boxoffice_raft::peers::CallError;
+use boxoffice_raft::testing::internals::proto::{self, forward_outcome::Result as Outcome, refused::Reason, reply, request};
+use boxoffice_raft::state_machine::Stamp;
+use boxoffice_raft::testing::internals::{core_of};
 use boxoffice_cluster_config::ids::NodeId;
 use bytes::Bytes;
 use tokio::time::Instant;
 
 use super::cluster::{SOON, eventually, undisturbed};
-use crate::env::Lane;
-use crate::group::Group;
-use crate::peers::CallError;
-use crate::proto::{self, forward_outcome::Result as Outcome, refused::Reason, reply, request};
-use crate::state_machine::Stamp;
 
 const HOUR_US: u64 = 3_600_000_000;
 
@@ -19,7 +20,7 @@ async fn forward(group: &Group, leader: u64, after_us: u64) -> Result<reply::Bod
     let command = proto::ForwardedCommand { command: Bytes::from_static(b"+10"), deadline_ms: 30_000, ..Default::default() };
     let body = request::Body::Forward(proto::Forward { commands: vec![command], after_us });
     loop {
-        match group.core.peers.call(leader, group.id().0, Lane::Data, body.clone(), SOON).await {
+        match core_of(&group).peers.call(leader, group.id().0, Lane::Data, body.clone(), SOON).await {
             Ok(reply::Body::Forwarded(reply)) if reply.outcomes[0].result() == Outcome::NoLeader => {
                 eventually("a leader with a quorum", || group.status().leader.is_some()).await;
                 if group.status().leader != Some(NodeId(leader)) {
@@ -60,7 +61,7 @@ async fn an_effect_in_another_group_is_stamped_after_its_cause() {
             let leader = cluster.group(cluster.leader(0).await, 0);
             // The clock of this group's leader is a little ahead of the others.
             let ahead = Stamp { at_us: leader.now_us() + 900_000, steady_us: leader.steady_us(), ..Stamp::default() };
-            leader.core.progress.clock.note(ahead);
+            core_of(&leader).progress.clock.note(ahead);
             let cause = cluster.add(node, 0, 2).await;
             (cause, cluster.add(node, 1, 3).await, leader.now_us())
         })
@@ -80,7 +81,7 @@ async fn a_group_that_is_ahead_of_cluster_time_is_reset_from_any_node() {
         let group = cluster.group(leader, 0);
         // Like an entry that was written while clocks were fast.
         let steady_us = group.steady_us();
-        group.core.progress.clock.note(Stamp { at_us: group.now_us() + 8 * HOUR_US, steady_us, ..Stamp::default() });
+        core_of(&group).progress.clock.note(Stamp { at_us: group.now_us() + 8 * HOUR_US, steady_us, ..Stamp::default() });
         let ahead = cluster.add(1, 0, 2).await;
         let is_ahead = |node: u64| cluster.group(node, 0).status().ahead_us > 7 * HOUR_US;
         eventually("all nodes to see it", || (1..=3).all(is_ahead)).await;
