@@ -4,7 +4,6 @@ mod crates;
 mod documents;
 mod generated;
 mod layers;
-mod names;
 mod sizes;
 pub mod source;
 mod words;

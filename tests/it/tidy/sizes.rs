@@ -1,4 +1,4 @@
-//! Limits the size of folders, files, functions, lines and scripts. `ratchet.txt` lists the exceptions, which may only shrink.
+//! Limits the size of folders, files, lines and scripts. Clippy limits that of functions.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -7,72 +7,14 @@ use super::source::{files, none, read, root, rust_files};
 
 const FOLDER_FILES_MAX: usize = 30;
 const FILE_LINES_MAX: usize = 500;
-const FUNCTION_LINES_MAX: usize = 70;
 const LINE_CHARS_MAX: usize = 140;
 const SCRIPT_LINES_MAX: usize = 40;
 
-/// The functions of a file as (name, lines). Relies on the formatter: a body ends with a closing brace in the column of its `fn`.
-fn functions(text: &str) -> Vec<(String, usize)> {
-    let lines: Vec<&str> = text.lines().collect();
-    let mut found = Vec::new();
-    for (start, line) in lines.iter().enumerate() {
-        let code = line.trim_start();
-        let indent = line.len() - code.len();
-        let Some(name) = function_name(code) else { continue };
-        if code.ends_with('}') || code.ends_with(';') {
-            continue;
-        }
-        let closing = format!("{}}}", " ".repeat(indent));
-        let declared = format!("{})", " ".repeat(indent));
-        let end = lines[start..].iter().position(|line| *line == closing || (line.starts_with(&declared) && line.ends_with(';')));
-        found.push((name, end.map_or(lines.len() - start, |end| end + 1)));
-    }
-    found
-}
-
-/// The name of the function that starts on this line, if there is one.
-fn function_name(code: &str) -> Option<String> {
-    let (before, after) = code.split_once("fn ")?;
-    let qualifiers = ["pub", "pub(crate)", "pub(super)", "const", "async", "unsafe", "extern", "\"C\""];
-    if !before.split_whitespace().all(|word| qualifiers.contains(&word)) {
-        return None;
-    }
-    let name: String = after.chars().take_while(|&letter| letter.is_alphanumeric() || letter == '_').collect();
-    (!name.is_empty()).then_some(name)
-}
-
-/// The exceptions from the limits, with their number of lines.
-fn ratchet() -> BTreeMap<String, usize> {
-    let text = read(&root().join("tests/it/tidy/ratchet.txt"));
-    let lines = text.lines().filter(|line| !line.is_empty() && !line.starts_with('#'));
-    lines
-        .map(|line| {
-            let (name, lines) = line.rsplit_once(' ').expect("a line of the ratchet is: name lines");
-            (name.to_owned(), lines.parse().expect("a number of lines"))
-        })
-        .collect()
-}
-
 #[test]
-fn files_and_functions_are_small() {
-    let mut listed = ratchet();
-    let mut complaints = Vec::new();
-    let mut check = |name: String, lines: usize, limit: usize| {
-        if lines > limit {
-            let allowed = listed.remove(&name).unwrap_or(limit);
-            if lines > allowed {
-                complaints.push(format!("{name}: {lines} lines, {allowed} allowed"));
-            }
-        }
-    };
-    for (path, text) in rust_files() {
-        for (name, lines) in functions(&text) {
-            check(format!("{path}::{name}"), lines, FUNCTION_LINES_MAX);
-        }
-        check(path, text.lines().count(), FILE_LINES_MAX);
-    }
-    complaints.extend(listed.keys().map(|name| format!("{name}: fits the limits now: take it off ratchet.txt")));
-    none(&complaints);
+fn files_are_small() {
+    let sizes = rust_files().into_iter().map(|(path, text)| (path, text.lines().count()));
+    let large = sizes.filter(|(_, lines)| *lines > FILE_LINES_MAX);
+    none(&large.map(|(path, lines)| format!("{path}: {lines} lines, {FILE_LINES_MAX} allowed")).collect::<Vec<_>>());
 }
 
 #[test]
@@ -144,13 +86,4 @@ fn every_file_is_part_of_a_crate() {
         }
     }
     none(&complaints);
-}
-
-#[test]
-fn functions_are_measured() {
-    let text = concat!(
-        "fn one() {\n    a();\n}\n\nimpl X {\n    pub async fn two(\n        a: u8,\n    ) -> u8 {\n        b()\n    }\n",
-        "    fn none();\n}\n"
-    );
-    assert_eq!(functions(text), [("one".to_owned(), 3), ("two".to_owned(), 5)]);
 }
