@@ -64,7 +64,7 @@ jobs:
           gh release download "$previous" --pattern '*-linux-amd64.tar.gz' --dir "$RUNNER_TEMP/old"
           for dir in "$RUNNER_TEMP"/{old,new}; do tar -xzf "$dir"/*.tar.gz -C "$dir" boxoffice; done
           export UPGRADE_FROM=$RUNNER_TEMP/old/boxoffice BOXOFFICE_BIN=$RUNNER_TEMP/new/boxoffice
-          cargo test --locked --workspace --test it an_earlier_binary_is_replaced -- --ignored | tee "$RUNNER_TEMP/result"
+          scripts/campaigns an_earlier_binary_is_replaced | tee "$RUNNER_TEMP/result"
           grep -q ' 1 passed' "$RUNNER_TEMP/result"
 
   publish:

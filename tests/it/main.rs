@@ -15,8 +15,10 @@ mod backup;
 mod browser;
 mod changes;
 mod cli;
+#[cfg(feature = "campaign")]
 mod contract;
 mod corpus;
+#[cfg(feature = "campaign")]
 mod deploy;
 mod fuzz;
 mod jepsen;

@@ -1,7 +1,7 @@
 //! Limits how many tests run processes concurrently. Otherwise they would starve each other, which causes elections, timeouts and refusals
 //! without any fault. Tests without processes need no permit.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::fs::File;
 use std::io::Write;
 use std::sync::{Arc, Condvar, Mutex, PoisonError, Weak};
@@ -24,7 +24,13 @@ static ENDED: Condvar = Condvar::new();
 pub struct Permit(Load);
 
 /// Waits for a permit. A test that already has one gets the same again, so that it can run several clusters.
+///
+/// # Panics
+/// When campaigns are run in the default build, whose clusters are not the ones that they expect.
 pub fn permit(load: Load) -> Arc<Permit> {
+    let runs_campaigns = std::env::args().any(|argument| argument.ends_with("-ignored"));
+    assert!(cfg!(feature = "campaign") || !runs_campaigns, "run campaigns with scripts/campaigns");
+
     thread_local!(static HELD: RefCell<Weak<Permit>> = const { RefCell::new(Weak::new()) });
     HELD.with_borrow_mut(|held| {
         held.upgrade().unwrap_or_else(|| {
@@ -43,7 +49,7 @@ impl Permit {
         let capacity = 4 * available_parallelism().map_or(1, usize::from);
         let used = USED.lock().unwrap_or_else(PoisonError::into_inner);
         *ENDED.wait_while(used, |used| *used + load as usize > capacity).unwrap_or_else(PoisonError::into_inner) += load as usize;
-        start_stopwatch();
+        STOPWATCH.with(|stopwatch| stopwatch.had_permit.set(true));
         Self(load)
     }
 }
@@ -57,16 +63,29 @@ impl Drop for Permit {
 
 /// Measures this test from the first call to its end, and appends `SECONDS NAME` to the file that `TEST_TIMES` names.
 pub fn start_stopwatch() {
-    thread_local!(static STOPWATCH: Stopwatch = Stopwatch(Instant::now(), std::thread::current().name().map(str::to_owned)));
     STOPWATCH.with(|_| ());
 }
 
-struct Stopwatch(Instant, Option<String>);
+thread_local! {
+    static STOPWATCH: Stopwatch = Stopwatch {
+        since: Instant::now(),
+        test: std::thread::current().name().map(str::to_owned),
+        had_permit: Cell::new(false),
+    };
+}
+
+struct Stopwatch {
+    since: Instant,
+    test: Option<String>,
+    /// `.ci/budgets` counts these tests.
+    had_permit: Cell<bool>,
+}
 
 impl Drop for Stopwatch {
     fn drop(&mut self) {
-        if let (Some(path), Some(test)) = (std::env::var_os("TEST_TIMES"), &self.1) {
-            let line = format!("{:6.1} {test}\n", self.0.elapsed().as_secs_f64());
+        if let (Some(path), Some(test)) = (std::env::var_os("TEST_TIMES"), &self.test) {
+            let kind = if self.had_permit.get() { " (own processes)" } else { "" };
+            let line = format!("{:6.1} {test}{kind}\n", self.since.elapsed().as_secs_f64());
             let _ = File::options().create(true).append(true).open(path).and_then(|mut file| file.write_all(line.as_bytes()));
         }
     }

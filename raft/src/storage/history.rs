@@ -214,7 +214,7 @@ pub fn seed(data_dir: &Path, restored: &NewIncarnation, seed: Seed<'_>) -> io::R
 }
 
 /// Like [`seed`], on another disk.
-pub(crate) fn seed_on(disk: Arc<dyn Disk>, data_dir: &Path, restored: &NewIncarnation, seed: Seed<'_>) -> io::Result<()> {
+pub fn seed_on(disk: Arc<dyn Disk>, data_dir: &Path, restored: &NewIncarnation, seed: Seed<'_>) -> io::Result<()> {
     let dir = snapshot_dir(data_dir);
     disk.create_dir_all(&dir)?;
     let store = Store::open(disk, &dir, &restored.cluster, seed.group)?;

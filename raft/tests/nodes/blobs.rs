@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use boxoffice_raft::peers::blobs::{BlobHash, BlobPeers, Blobs, NoResponse, PIECE_BYTES_MAX, Piece};
 use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_macros::async_trait;
+use boxoffice_raft::peers::blobs::{BlobHash, BlobPeers, Blobs, NoResponse, PIECE_BYTES_MAX, Piece};
 use bytes::Bytes;
 use parking_lot::Mutex;
 

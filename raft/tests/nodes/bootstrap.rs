@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
+use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_raft::disk::SimDisk;
 use boxoffice_raft::peers::bootstrap::BootstrapError::{Refused, Unavailable};
-use boxoffice_cluster_config::ids::NodeId;
 use tokio::time::Instant;
 
 use super::cluster::{Cluster, bootstrap, eventually, quick, sum};

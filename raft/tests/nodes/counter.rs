@@ -8,7 +8,6 @@ use boxoffice_raft::state_machine::{Frozen, Halt, Position, Stamp, StateMachine}
 use bytes::Bytes;
 use parking_lot::Mutex;
 
-
 /// The state of a counter.
 #[derive(Clone, Default, Debug)]
 pub struct State {

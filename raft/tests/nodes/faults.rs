@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use boxoffice_raft::error::{ProposeError, ReadError};
 use boxoffice_raft::group::status::Role;
-use boxoffice_raft::testing::internals::{core_of};
+use boxoffice_raft::testing::internals::core_of;
 use bytes::Bytes;
 use tokio::time::Instant;
 

@@ -5,6 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use boxoffice_cluster_config::ids::{ClusterId, GroupId, NodeId};
 use boxoffice_raft::disk::{Disk, SimDisk};
 use boxoffice_raft::env::Env;
 use boxoffice_raft::node::RaftNode;
@@ -12,7 +13,6 @@ use boxoffice_raft::options::{Listen, RaftOptions, Tuning};
 use boxoffice_raft::peers::bootstrap::prepare;
 use boxoffice_raft::state_machine::{Frozen, Machines, Stamp, StateMachine};
 use boxoffice_raft::storage::history::{NewIncarnation, Seed, StoppedNode, batch_of, first_index, seed, seed_on};
-use boxoffice_cluster_config::ids::{ClusterId, GroupId, NodeId};
 use bytes::Bytes;
 use parking_lot::Mutex;
 use tokio::time::Instant;

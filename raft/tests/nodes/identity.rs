@@ -3,14 +3,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use boxoffice_cluster_config::ids::{ClusterName, GroupId, NodeId};
 use boxoffice_raft::disk::SimDisk;
 use boxoffice_raft::env::{Env, PeerRequest};
 use boxoffice_raft::error::StartError;
 use boxoffice_raft::node::RaftNode;
 use boxoffice_raft::options::RaftOptions;
-use boxoffice_raft::testing::internals::proto::{self, refused::Reason, reply, request};
 use boxoffice_raft::state_machine::Machines;
-use boxoffice_cluster_config::ids::{ClusterName, GroupId, NodeId};
+use boxoffice_raft::testing::internals::proto::{self, refused::Reason, reply, request};
 use tokio::time::Instant;
 
 use super::cluster::{Cluster, cluster_name, eventually, quick};

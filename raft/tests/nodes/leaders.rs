@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
+use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_raft::error::TransferError;
 use boxoffice_raft::options::Tuning;
 use boxoffice_raft::testing::internals::proto::request::Body;
-use boxoffice_cluster_config::ids::NodeId;
 use tokio::time::{Instant, timeout};
 
 use super::cluster::{Cluster, SOON, eventually, quick};

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
+use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_raft::group::membership::{MembershipError, MembershipStep, TargetMembers};
 use boxoffice_raft::options::Tuning;
 use boxoffice_raft::testing::internals::{Membership, core_of};
-use boxoffice_cluster_config::ids::NodeId;
 use openraft::EntryPayload;
 use openraft::impls::EmptyNode;
 use tokio::time::Instant;

@@ -3,11 +3,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use boxoffice_cluster_config::request_tag::RequestTag;
 use boxoffice_raft::error::ProposeError;
 use boxoffice_raft::options::Tuning;
 use boxoffice_raft::testing::internals::proto::request;
 use boxoffice_raft::testing::internals::{Proposal, core_of};
-use boxoffice_cluster_config::request_tag::RequestTag;
 use bytes::Bytes;
 use tokio::time::Instant;
 use tracing::Span;

@@ -4,13 +4,13 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, mpsc};
 
+use boxoffice_cluster_config::ids::{GroupId, NodeId};
 use boxoffice_raft::disk::RealDisk;
 use boxoffice_raft::env::Env;
 use boxoffice_raft::log::{Entry, EntryId, Log, LogOptions};
 use boxoffice_raft::storage::history::History;
 use boxoffice_raft::storage::rescue::{Rescue, RescueError};
-use boxoffice_raft::testing::internals::{log_dir, Founding, Identity};
-use boxoffice_cluster_config::ids::{GroupId, NodeId};
+use boxoffice_raft::testing::internals::{Founding, Identity, log_dir};
 use bytes::Bytes;
 use tempfile::TempDir;
 

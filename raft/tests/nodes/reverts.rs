@@ -5,7 +5,7 @@ use std::time::Duration;
 use boxoffice_raft::disk::SimDisk;
 use boxoffice_raft::log::{Entry, EntryId};
 use boxoffice_raft::testing::internals::proto::request::Body;
-use boxoffice_raft::testing::internals::{encode_batch, core_of};
+use boxoffice_raft::testing::internals::{core_of, encode_batch};
 use tokio::sync::oneshot;
 use tokio::time::Instant;
 

@@ -5,13 +5,13 @@ use std::ops::RangeInclusive;
 use std::path::Path;
 use std::sync::Arc;
 
-use boxoffice_raft::env::{Lane, PeerError, PeerReply, PeerRequest, PeerService, Peers};
-use boxoffice_raft::peers::address_book::AddressBook;
-use boxoffice_raft::testing::internals::proto::{self, reply, request};
-use boxoffice_raft::testing::internals::{Refusals, GrpcPeers, PeerAcceptor, Security, serve};
 use boxoffice_cluster_config::ids::{ClusterName, NodeId};
 use boxoffice_cluster_config::tls::peer_name;
 use boxoffice_macros::async_trait;
+use boxoffice_raft::env::{Lane, PeerError, PeerReply, PeerRequest, PeerService, Peers};
+use boxoffice_raft::peers::address_book::AddressBook;
+use boxoffice_raft::testing::internals::proto::{self, reply, request};
+use boxoffice_raft::testing::internals::{GrpcPeers, PeerAcceptor, Refusals, Security, serve};
 use boxoffice_tls::files::PeerFiles;
 use boxoffice_tls::issue::{Existing, Folder, NODE_DAYS, Validity};
 use boxoffice_tls::peers::Peers as TlsPeers;

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use boxoffice_raft::error::{ProposeError, ReadError};
-use boxoffice_raft::testing::internals::{group_to_hand_over, core_of};
 use boxoffice_cluster_config::ids::NodeId;
+use boxoffice_raft::error::{ProposeError, ReadError};
+use boxoffice_raft::testing::internals::{core_of, group_to_hand_over};
 use bytes::Bytes;
 use tokio::time::Instant;
 

@@ -4,14 +4,14 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 
+use boxoffice_cluster_config::ids::{ClusterName, GroupId};
 use boxoffice_raft::disk::{Disk, SimDisk, is_full};
 use boxoffice_raft::env::SystemClock;
 use boxoffice_raft::log::{Entry, EntryId, FREE_BYTES_MIN, Log, LogOptions, Vote};
-use boxoffice_raft::testing::internals::proto::{LogId, SnapshotHead, SnapshotOffer};
 use boxoffice_raft::state_machine::Frozen;
+use boxoffice_raft::testing::internals::proto::{LogId, SnapshotHead, SnapshotOffer};
+use boxoffice_raft::testing::internals::{Adapter, Aligned, Config, GroupContext, LogStore, Progress, SnapshotEvery, Store};
 use boxoffice_raft::time::ClusterTime;
-use boxoffice_raft::testing::internals::{Adapter, GroupContext, LogStore, Progress, SnapshotEvery, Aligned, Store, Config};
-use boxoffice_cluster_config::ids::{ClusterName, GroupId};
 use openraft::testing::log::{StoreBuilder, Suite};
 use openraft_rt::deterministic_rng::DeterministicRng;
 use tokio::sync::{Notify, Semaphore};

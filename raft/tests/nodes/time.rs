@@ -1,12 +1,12 @@
 //! Timestamps: an effect has a later stamp than its cause, and a group that is ahead does not affect the others.
 
+use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_raft::env::Lane;
 use boxoffice_raft::group::Group;
 use boxoffice_raft::peers::CallError;
-use boxoffice_raft::testing::internals::proto::{self, forward_outcome::Result as Outcome, refused::Reason, reply, request};
 use boxoffice_raft::state_machine::Stamp;
-use boxoffice_raft::testing::internals::{core_of};
-use boxoffice_cluster_config::ids::NodeId;
+use boxoffice_raft::testing::internals::core_of;
+use boxoffice_raft::testing::internals::proto::{self, forward_outcome::Result as Outcome, refused::Reason, reply, request};
 use bytes::Bytes;
 use tokio::time::Instant;
 

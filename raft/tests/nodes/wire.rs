@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 use std::net::TcpListener;
 use std::sync::Arc;
 
+use boxoffice_cluster_config::ids::{GroupId, NodeId};
+use boxoffice_cluster_config::request_tag::RequestTag;
 use boxoffice_raft::env::Env;
 use boxoffice_raft::node::RaftNode;
 use boxoffice_raft::options::{Listen, RaftOptions, Tuning};
-use boxoffice_raft::testing::internals::proto;
 use boxoffice_raft::state_machine::Machines;
-use boxoffice_cluster_config::ids::{GroupId, NodeId};
-use boxoffice_cluster_config::request_tag::RequestTag;
+use boxoffice_raft::testing::internals::proto;
 use boxoffice_tls::peers::Peers as TlsPeers;
 use bytes::Bytes;
 use prost::Message;

@@ -9,6 +9,7 @@ mod restart;
 mod rolling;
 mod shards;
 mod tls;
+#[cfg(feature = "campaign")]
 mod traces;
 mod upgrade;
 mod wrong_clock;

@@ -13,7 +13,7 @@ fn same(fresh: &Path, kept: &Path) {
         return;
     }
     let kept_text = std::fs::read_to_string(kept).unwrap_or_default();
-    assert!(fresh == kept_text, "{} is not what its .proto files say: UPDATE_PROTO=1 cargo test generated", kept.display());
+    assert!(fresh == kept_text, "{} is not what its .proto files say: UPDATE_PROTO=1 scripts/campaigns generated", kept.display());
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 mod crates;
 mod documents;
+#[cfg(feature = "campaign")]
 mod generated;
 mod layers;
 mod sizes;

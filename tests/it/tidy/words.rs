@@ -1,5 +1,7 @@
 //! Forbidden words: libraries outside their crate, clocks and hash order in the ledger, leftovers, paths of one machine.
 
+use std::path::Path;
+
 use super::source::{files, has_word, members, none, production_code, read, root, rust_files};
 
 /// Where a word is allowed, as the start of a path. Words that are not listed are allowed everywhere.
@@ -64,7 +66,7 @@ const NOT_IN_LEDGER: [&str; 15] = [
 /// Leftovers that must not be committed.
 const LEFTOVERS: [&str; 6] = ["#[ignore", "todo!(", "unimplemented!(", "dbg!(", "FIXME", "TODO"];
 
-/// The only way to ignore a test: it takes long, and `cargo test --workspace -- --ignored` runs it.
+/// The only way to ignore a test: it takes long, and `scripts/campaigns` runs it.
 const CAMPAIGN: &str = "#[ignore = \"campaign\"]";
 
 /// Folders of one machine.
@@ -152,6 +154,33 @@ fn nothing_is_left_behind() {
     for (path, text) in rust_files().iter().filter(|(path, _)| !is_tidy(path)) {
         let text = text.replace(CAMPAIGN, "");
         complaints.extend(LEFTOVERS.iter().filter(|word| text.contains(**word)).map(|word| format!("{path}: {word}")));
+    }
+    none(&complaints);
+}
+
+/// `cargo test` does not compile modules behind the feature `campaign`, and `scripts/campaigns` runs only the ignored tests of two programs.
+#[test]
+fn every_test_is_run_by_one_of_the_tiers() {
+    let files = rust_files();
+    let mut gated = Vec::new();
+    for (path, text) in &files {
+        let folder = path.rsplit_once('/').unwrap_or_default().0;
+        for rest in text.split("#[cfg(feature = \"campaign\")]\n").skip(1) {
+            let declaration = rest.split(';').next().unwrap_or_default();
+            gated.extend(declaration.split_once("mod ").map(|(_, name)| format!("{folder}/{name}")));
+        }
+    }
+    let mut complaints = Vec::new();
+    for (path, text) in &files {
+        let campaigns = text.matches(CAMPAIGN).count();
+        let tests = text.matches("#[test]").count() + text.matches("#[tokio::test").count();
+        let module = Path::new(path.trim_end_matches(".rs"));
+        if gated.iter().any(|gated| module.starts_with(gated)) && campaigns < tests {
+            complaints.push(format!("{path}: mark every test with {CAMPAIGN}"));
+        }
+        if campaigns > 0 && !module.starts_with("tests/it") && !module.starts_with("raft/tests/nodes") {
+            complaints.push(format!("{path}: scripts/campaigns does not run this program"));
+        }
     }
     none(&complaints);
 }
