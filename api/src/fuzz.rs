@@ -15,8 +15,8 @@ use crate::http::check::{self, Check};
 use crate::http::cursor::Cursors;
 use crate::http::idempotency;
 use crate::http::json;
-use crate::route::ROUTES;
 use crate::route::booking::price_policy::PricePolicyBody;
+use crate::route::routes;
 
 const SECRET: [u8; 32] = [7; 32];
 const NOW_US: u64 = 1_790_000_000_000_000;
@@ -35,7 +35,7 @@ pub fn request_body(bytes: &[u8]) -> bool {
     if id == b"policy" {
         return policy(body);
     }
-    let route = ROUTES.all.iter().find(|route| route.operation.id.as_bytes() == id);
+    let route = routes().all.iter().find(|route| route.operation.id.as_bytes() == id);
     route.and_then(|route| route.operation.body.as_ref()).is_some_and(|expected| (expected.parses)(body))
 }
 
@@ -117,7 +117,7 @@ pub fn seeds() -> Vec<(&'static str, Vec<u8>)> {
         r#"policy {"type":"demand","curve":[{"at":"2031-01-01T00:00:00Z","sold_bps":0}],"floor":800,"ceiling":2000,"step_max":50}"#,
     ];
     // Some routes take no JSON, or parse it themselves.
-    let examples = ROUTES.all.iter().map(|route| format!("{} {}", route.operation.id, route.operation.example));
+    let examples = routes().all.iter().map(|route| format!("{} {}", route.operation.id, route.operation.example));
     let examples = examples.filter(|example| request_body(example.as_bytes()));
     let mut all: Vec<_> = bodies.map(String::from).into_iter().chain(examples).map(|body| ("request_body", body.into_bytes())).collect();
     let heads = [

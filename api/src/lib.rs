@@ -26,11 +26,13 @@ pub mod wire;
 
 pub use boxoffice_import::zones;
 
+// For `tests/api`, which checks every route, and the limits of connections.
+pub use endpoint::{Key, Route, Verb};
+pub use limits::connections::{ADDRESS_MAX, IDLE_MIN};
+pub use route::routes;
+
 mod endpoint;
 mod layout;
 mod limits;
 mod metrics;
 mod route;
-
-#[cfg(test)]
-mod tests;

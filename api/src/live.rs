@@ -29,8 +29,8 @@ use tokio::sync::watch;
 
 use crate::backend::{Backend, BackendResult, Context, Failure, Freshness, Owner};
 use crate::pages::event_version::EventVersions;
-pub(crate) use feed::Subscription;
 use feed::{Feed, Item};
+pub use feed::{Frame, Subscription};
 
 /// Most groups whose progress is tracked. A cluster has a few dozen.
 const GROUPS_MAX: usize = 256;
@@ -138,12 +138,12 @@ impl Hub {
     }
 
     /// Completes when the node shuts down.
-    pub(crate) fn drained(&self) -> Drained {
+    pub fn drained(&self) -> Drained {
         Drained(self.draining.subscribe())
     }
 
     /// Subscribes to an event, from a revision on or (`None`) from a snapshot.
-    pub(crate) async fn subscribe(self: &Arc<Self>, event: EventId, since: Option<u64>) -> BackendResult<Subscription> {
+    pub async fn subscribe(self: &Arc<Self>, event: EventId, since: Option<u64>) -> BackendResult<Subscription> {
         let feed = self.feed(event);
         self.start();
         feed.loaded(|| self.load(event)).await?;
@@ -221,7 +221,7 @@ fn load_context() -> Context {
 }
 
 /// A signal that the node shuts down. The shutdown waits until it is dropped.
-pub(crate) struct Drained(watch::Receiver<bool>);
+pub struct Drained(watch::Receiver<bool>);
 
 impl Drained {
     /// Whether the node shuts down.
@@ -230,7 +230,7 @@ impl Drained {
     }
 
     /// Completes when the node shuts down.
-    pub(crate) async fn wait(&mut self) {
+    pub async fn wait(&mut self) {
         // An error means that the hub no longer exists, and neither does the node.
         let _ = self.0.wait_for(|drained| *drained).await;
     }
@@ -247,6 +247,3 @@ async fn tick(hub: Weak<Hub>) {
         }
     }
 }
-
-#[cfg(test)]
-mod tests;

@@ -13,7 +13,7 @@ use serde_json::{Map, Value, json};
 use crate::endpoint::schemas::Schemas;
 use crate::endpoint::{Access, BodyKind, Key, Route, Verb};
 use crate::http::error::Code;
-use crate::route::ROUTES;
+use crate::route::routes;
 
 const ABOUT: &str = "Events, seats, holds, orders and tickets of a boxoffice cluster. Send requests to any node.\n\n\
     * Most writes take an `Idempotency-Key`. A retry with the same key never executes twice.\n\
@@ -32,7 +32,7 @@ pub fn document() -> Value {
     let mut schemas = Schemas::default();
     let mut shared = BTreeMap::new();
     let mut paths: BTreeMap<&str, Map<String, Value>> = BTreeMap::new();
-    for route in &ROUTES.all {
+    for route in &routes().all {
         let described = describe(&mut schemas, &mut shared, route);
         paths.entry(route.path).or_default().insert(route.method.name().to_lowercase(), described);
     }
@@ -44,7 +44,7 @@ pub fn document() -> Value {
             "license": {"name": "Apache-2.0", "identifier": "Apache-2.0"},
         },
         "servers": [{"url": "/", "description": "The node that served this document."}],
-        "tags": ROUTES.tags.iter().map(|(name, text)| json!({"name": name, "description": text})).collect::<Vec<_>>(),
+        "tags": routes().tags.iter().map(|(name, text)| json!({"name": name, "description": text})).collect::<Vec<_>>(),
         "paths": paths,
         "components": {
             "schemas": schemas.finish(),
@@ -161,6 +161,3 @@ fn security_schemes() -> Value {
         },
     })
 }
-
-#[cfg(test)]
-mod tests;

@@ -235,27 +235,38 @@ fn read_change(change: Change) -> Result<(u16, PriceChange), ClientError> {
 #[cfg(test)]
 mod tests {
     use boxoffice_ledger::model::plan::LevelIndex;
-    use boxoffice_ledger::model::pricing::Tier;
+    use boxoffice_ledger::model::pricing::{CurvePoint, Demand, Tier};
+    use boxoffice_ledger::money::Currency;
+    use boxoffice_ledger::time::Millis;
 
     use super::*;
     use crate::http::json::PriceChangeOut;
-    use crate::tests::fake::euro;
-    use crate::tests::fake::prices::{changed, demand};
 
     #[test]
     fn a_change_is_unchanged_after_a_round_trip() {
         let tiers = Policy::Tiers(vec![Tier { places: 5, price: 1 }, Tier { places: 0, price: 2 }]);
+        let since = Timestamp(1_790_000_000_000_000);
+        let demand = Policy::Demand(Demand {
+            curve: vec![CurvePoint { at: since, sold_bps: 5_000 }],
+            floor: 10_000,
+            ceiling: 15_000,
+            step_max: 500,
+            interval: Millis::from_secs(60),
+            gain_bps: 5_000,
+            band_bps: 2_000,
+        });
+        let euro = Currency::parse("EUR").unwrap();
         let causes = [
-            changed().cause,
+            PriceCause::Demand(Inputs { capacity: 20, sold: 12, sold_before: 9, since, held: 2, smoothed_held_before: 0 }),
             PriceCause::TierExhausted { tier: 1, taken: 5 },
             PriceCause::TierReopened { tier: 0, taken: 4 },
             PriceCause::Policy { policy: tiers, taken: 3, reason: "slow".into(), price: None },
-            PriceCause::Policy { policy: demand(), taken: 3, reason: "fast".into(), price: None },
+            PriceCause::Policy { policy: demand, taken: 3, reason: "fast".into(), price: None },
             PriceCause::Policy { policy: Policy::Fixed, taken: 0, reason: "enough".into(), price: Some(25) },
         ];
         for cause in causes {
-            let change = PriceChange { cause, ..changed() };
-            let json = serde_json::to_value(PriceChangeOut::new(LevelIndex(3), &change, euro())).unwrap();
+            let change = PriceChange { version: 1, at: Timestamp(1_790_000_060_000_001), from: 12_000, to: 12_500, cause };
+            let json = serde_json::to_value(PriceChangeOut::new(LevelIndex(3), &change, euro)).unwrap();
             assert_eq!(read_change(typed(json).unwrap()).unwrap(), (3, change));
         }
     }

@@ -14,12 +14,18 @@ pub mod queue;
 pub mod site;
 mod tickets;
 
-use std::sync::LazyLock;
+use std::sync::OnceLock;
 
 use crate::endpoint::Routes;
 
 /// All routes, in the sections of the OpenAPI document.
-pub static ROUTES: LazyLock<Routes> = LazyLock::new(|| {
+pub fn routes() -> &'static Routes {
+    // Not a `LazyLock`: rustc generates all code that a static refers to, so it would compile every handler again for the unit tests.
+    static ROUTES: OnceLock<Routes> = OnceLock::new();
+    ROUTES.get_or_init(collect)
+}
+
+fn collect() -> Routes {
     let mut routes = Routes::default();
     routes.tag(
         "Events",
@@ -110,4 +116,4 @@ pub static ROUTES: LazyLock<Routes> = LazyLock::new(|| {
         &[cluster::status::routes, cluster::inspection::routes, accounts::admin::routes, site::routes],
     );
     routes
-});
+}

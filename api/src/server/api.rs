@@ -34,7 +34,7 @@ use crate::openapi;
 use crate::pages::content_policy::ContentPolicies;
 use crate::pages::page_cache::PageCache;
 use crate::pages::queue_page::QueuePages;
-use crate::route::ROUTES;
+use crate::route::routes;
 use crate::state::{App, AppState, RequestIds};
 
 /// The HTTP API, ready to serve. Clones share one [`AppState`].
@@ -85,8 +85,8 @@ impl Api {
             config,
             hub,
         });
-        let probes = router::new(&app, ROUTES.all.iter().filter(|route| route.class == Class::Probe));
-        Ok(Self { router: router::new(&app, ROUTES.all.iter()), probes, app })
+        let probes = router::new(&app, routes().all.iter().filter(|route| route.class == Class::Probe));
+        Ok(Self { router: router::new(&app, routes().all.iter()), probes, app })
     }
 
     /// Responds to a request that arrived on a connection from this address. Joins, polls and the holds that an overload sheds do not

@@ -1,0 +1,404 @@
+//! The fake's events, catalog, holds, payments, orders and tickets.
+
+use std::sync::Arc;
+
+use boxoffice_api::backend::*;
+use boxoffice_api::wire::{Named, Rfc3339, Text, money};
+use boxoffice_ledger::command::*;
+use boxoffice_ledger::ids::*;
+use boxoffice_ledger::model::orders::Confirmation;
+use boxoffice_ledger::model::orders::{Receipt, TaxRate};
+use boxoffice_ledger::model::plan::*;
+use boxoffice_ledger::outcome::{HoldInfo, Rejection};
+use boxoffice_ledger::states::{AttemptState, HoldState, OrderState, RefundState, SeatState};
+use boxoffice_macros::async_trait;
+use bytes::Bytes;
+
+use super::{EXPIRES, Fake, GROUP, ROUND, captured, euro, event_id, performer_id, plan_hash, venue_id};
+
+impl Backend for Fake {}
+
+const RECEIPT: Receipt = Receipt { prefix: 1, serial: 17 };
+
+#[async_trait]
+impl Catalog for Fake {
+    async fn find_venue(&self, _: Context, name: &str, _: &str, zone: &str) -> BackendResult<Option<Arc<Venue>>> {
+        Ok(Some(self.the_venue()).filter(|venue| venue.name == name && venue.time_zone == zone))
+    }
+
+    async fn store_plan(&self, _: Context, _: &Plan) -> BackendResult<PlanHash> {
+        self.enter("store_plan")?;
+        Ok(plan_hash())
+    }
+
+    async fn seat_map(&self, cx: Context, event: EventId) -> BackendResult<Read<SeatMap>> {
+        self.enter("seat_map")?;
+        self.known(event)?;
+        self.read(cx, self.map(event))
+    }
+
+    async fn layout(&self, _: Context, hash: PlanHash) -> BackendResult<Arc<Plan>> {
+        self.enter("layout")?;
+        if hash == plan_hash() { Ok(Arc::clone(&self.plan)) } else { Err(Failure::NotFound("layout")) }
+    }
+
+    async fn venues(&self, cx: Context, _: usize, _: Option<&str>) -> BackendResult<Read<Page<Arc<Venue>>>> {
+        self.enter("venues")?;
+        self.read(cx, Page { items: vec![self.the_venue()], next: None })
+    }
+
+    async fn venue(&self, cx: Context, venue: VenueId) -> BackendResult<Read<Arc<Venue>>> {
+        self.enter("venue")?;
+        if venue == venue_id() { self.read(cx, self.the_venue()) } else { Err(Failure::NotFound("venue")) }
+    }
+
+    async fn put_venue(&self, _: WriteContext, _: Option<(VenueId, u64)>, input: VenueInput) -> BackendResult<Written<Arc<Venue>>> {
+        self.enter("put_venue")?;
+        let mut venue = (*self.the_venue()).clone();
+        venue.name = input.name.unwrap_or(venue.name);
+        self.written(Arc::new(venue))
+    }
+
+    async fn put_plan(&self, _: WriteContext, _: VenueId, plan: Plan) -> BackendResult<Written<Arc<Venue>>> {
+        self.enter(&format!("put_plan {}", plan.seat_count()))?;
+        self.written(self.the_venue())
+    }
+
+    async fn performers(&self, cx: Context, _: usize, _: Option<&str>) -> BackendResult<Read<Page<Arc<Performer>>>> {
+        self.enter("performers")?;
+        self.read(cx, Page { items: vec![self.the_performer()], next: None })
+    }
+
+    async fn performer(&self, cx: Context, performer: PerformerId) -> BackendResult<Read<Arc<Performer>>> {
+        self.enter("performer")?;
+        if performer == performer_id() { self.read(cx, self.the_performer()) } else { Err(Failure::NotFound("performer")) }
+    }
+
+    async fn put_performer(
+        &self,
+        _: WriteContext,
+        _: Option<(PerformerId, u64)>,
+        _: PerformerInput,
+    ) -> BackendResult<Written<Arc<Performer>>> {
+        self.enter("put_performer")?;
+        self.written(self.the_performer())
+    }
+}
+
+#[async_trait]
+impl Booking for Fake {
+    async fn set_ticket_types(
+        &self,
+        write: WriteContext,
+        _: EventId,
+        hold: HoldId,
+        names: Vec<Option<String>>,
+    ) -> BackendResult<Written<HoldInfo>> {
+        self.enter(&format!("set_ticket_types {names:?}"))?;
+        self.written(self.the_hold(write.caller, hold)?)
+    }
+
+    fn check_hold_capacity(&self, _: EventId) -> BackendResult<()> {
+        if self.inner.lock().is_overloaded { Err(Failure::Overloaded(1_000)) } else { Ok(()) }
+    }
+
+    async fn hold(&self, write: WriteContext, event: EventId, input: HoldInput) -> BackendResult<Written<HoldInfo>> {
+        let WriteContext { caller, request, .. } = write;
+        self.enter("hold")?;
+        self.known(event)?;
+        let HoldInput { choice, promo, sale_round, has_entered, .. } = input;
+        self.inner.lock().has_entered = has_entered;
+        if sale_round.is_some_and(|round| round != ROUND) {
+            return Err(Failure::Rejected(Rejection::SaleRoundChanged { current: ROUND.number }, self.revision()));
+        }
+        let discount = self.discount(promo.as_deref())?;
+        let before = self.inner.lock().requests.get(&request.id).cloned();
+        if let Some((fingerprint, hold, index)) = before {
+            if fingerprint != request.fingerprint {
+                return Err(Failure::Rejected(Rejection::RequestReused, self.revision()));
+            }
+            return Ok(Written { value: hold, revision: Revision { incarnation: 0, group: GROUP, index }, replayed: true });
+        }
+        let (seats, areas) = match choice {
+            Choice::Chosen { seats, areas } => (seats, areas),
+            Choice::Best { quantity, .. } => ((0..quantity).map(SeatIndex).collect(), Vec::new()),
+        };
+        let taken = |seat: &SeatIndex| (*seat, self.inner.lock().seats[seat.0 as usize]);
+        let conflicts: Vec<_> = seats.iter().map(taken).filter(|(_, state)| *state != SeatState::Available).collect();
+        if !conflicts.is_empty() {
+            let alternatives = vec![vec![SeatIndex(6), SeatIndex(8)]];
+            return Err(Failure::Rejected(Rejection::SeatsUnavailable { conflicts, areas: vec![], alternatives }, self.revision()));
+        }
+        let numbers: Vec<u32> = seats.iter().map(|seat| seat.0).collect();
+        let index = self.move_seats(&numbers, SeatState::Held);
+        let hold = HoldInfo {
+            tax: None,
+            hold: HoldId::new(1_790_000_000_000, event.slot(), u128::from(index)),
+            user: caller.user,
+            state: HoldState::Active,
+            total: 12_500 * seats.len() as u64 - discount,
+            discount,
+            promo,
+            seats,
+            areas,
+            currency: euro(),
+            expires_at: EXPIRES,
+            order: None,
+            tickets: None,
+            type_prices: None,
+        };
+        let mut inner = self.inner.lock();
+        inner.holds.insert(hold.hold, hold.clone());
+        inner.requests.insert(request.id, (request.fingerprint, hold.clone(), index));
+        drop(inner);
+        Ok(Written { value: hold, revision: Revision { incarnation: 0, group: GROUP, index }, replayed: false })
+    }
+
+    async fn get_hold(&self, cx: Context, caller: Caller, _: EventId, hold: HoldId) -> BackendResult<Read<HoldView>> {
+        self.enter("get_hold")?;
+        let hold = self.the_hold(caller, hold)?;
+        self.read(cx, HoldView { hold, payment: None })
+    }
+
+    async fn extend_hold(&self, write: WriteContext, _: EventId, hold: HoldId) -> BackendResult<Written<HoldInfo>> {
+        let WriteContext { caller, .. } = write;
+        self.enter("extend_hold")?;
+        let hold = self.the_hold(caller, hold)?;
+        self.written(hold)
+    }
+
+    async fn release_hold(&self, write: WriteContext, _: EventId, hold: HoldId) -> BackendResult<Written<HoldInfo>> {
+        let WriteContext { caller, .. } = write;
+        self.enter("release_hold")?;
+        let hold = self.the_hold(caller, hold)?;
+        let numbers: Vec<u32> = hold.seats.iter().map(|seat| seat.0).collect();
+        self.move_seats(&numbers, SeatState::Available);
+        self.written(hold)
+    }
+}
+
+#[async_trait]
+impl Refunds for Fake {
+    async fn order_options(&self, cx: Context, _: Caller, _: OrderId, _: Vec<TicketId>) -> BackendResult<Read<OrderOptions>> {
+        self.enter("order_options")?;
+        self.read(cx, OrderOptions { refund: Some(money(12_500, euro())), refund_refusal: None, transferable: true })
+    }
+
+    async fn refund(&self, write: WriteContext, order: OrderId, input: RefundInput) -> BackendResult<Written<RefundView>> {
+        let WriteContext { request, .. } = write;
+        self.enter("refund")?;
+        if order != self.order_id() {
+            return Err(Failure::NotFound("order"));
+        }
+        self.written(RefundView {
+            id: Text(RefundId(request.id.0)),
+            order: Text(order),
+            amount: money(input.amount.unwrap_or(12_500), euro()),
+            paid_elsewhere: None,
+            tickets: input.tickets.into_iter().map(Text).collect(),
+            reason: input.reason,
+            state: Named(RefundState::Requested),
+            requested_at: Rfc3339(EXPIRES),
+            failure_code: None,
+            provider_id: None,
+        })
+    }
+}
+
+#[async_trait]
+impl Orders for Fake {
+    async fn sale_status(&self, cx: Context, _: Caller, event: EventId) -> BackendResult<Read<SaleStatus>> {
+        self.enter("sale_status")?;
+        self.known(event)?;
+        let (state, refunds) = (Named(SaleStage::Cancelled), Some(RefundCounts { orders: 3, done: 1, pending: 1, failed: 1 }));
+        self.read(
+            cx,
+            SaleStatus {
+                event: Text(event),
+                state,
+                available: 118,
+                held: 1,
+                sold: 1,
+                capacity: 120,
+                waiting: 0,
+                currency: Text(boxoffice_api::wire::CurrencyCode(euro())),
+                takings: TakingsOut::default(),
+                refunds,
+                incidents: Default::default(),
+            },
+        )
+    }
+
+    async fn order(&self, cx: Context, caller: Caller, order: OrderId) -> BackendResult<Read<OrderView>> {
+        self.enter("order")?;
+        if order != self.order_id() {
+            return Err(Failure::NotFound("order"));
+        }
+        self.read(
+            cx,
+            OrderView {
+                order,
+                event: event_id(),
+                hold: HoldId(5),
+                state: OrderState::Confirmed,
+                payment: Some(Progress::new(AttemptState::Captured, None, None)),
+                total: 25_000,
+                promo: Some(("SUMMER".into(), 300)),
+                currency: euro(),
+                receipt: Some(RECEIPT),
+                tickets: vec![TicketId::of_order(order, 0)],
+                refunded: 0,
+                charged_back: 0,
+                owed: 0,
+                refunds: vec![],
+                disputes: vec![],
+                attempts: if caller.role >= Role::Coordinator { vec![captured()] } else { vec![] },
+                in_person: None,
+                tax: TaxRate(190_000),
+            },
+        )
+    }
+}
+
+#[async_trait]
+impl Tickets for Fake {
+    async fn orders(&self, cx: Context, caller: Caller, _: usize, _: Option<&str>) -> BackendResult<Read<Page<OrderRecord>>> {
+        self.enter("orders")?;
+        let record = OrderRecord {
+            id: self.order_id(),
+            revision: 1,
+            user: caller.user,
+            event: event_id(),
+            total: 25_000,
+            discount: 300,
+            refunded: 0,
+            currency: euro(),
+            receipt: RECEIPT,
+            tax: TaxRate(0),
+            tickets: 2,
+            confirmed_at: EXPIRES,
+            state: OrderState::Confirmed,
+        };
+        self.read(cx, Page { items: vec![record], next: None })
+    }
+
+    async fn tickets(
+        &self,
+        cx: Context,
+        caller: Caller,
+        filter: TicketFilter,
+        _: usize,
+        _: Option<&str>,
+    ) -> BackendResult<Read<TicketPage>> {
+        self.enter(&format!("tickets {:?} {}", filter.when, filter.event.is_some()))?;
+        self.read(cx, TicketPage { page: Page { items: self.tickets_of(caller.user), next: None }, complete: false })
+    }
+
+    async fn ticket(&self, cx: Context, caller: Caller, ticket: TicketId) -> BackendResult<Read<TicketView>> {
+        self.enter("ticket")?;
+        let found = self.tickets_of(caller.user).into_iter().find(|view| view.ticket.id == ticket);
+        let found = found.ok_or(Failure::NotFound("ticket"))?;
+        self.read(cx, TicketView { code: Some("CODE".into()), ..found })
+    }
+
+    async fn draw_ticket(&self, cx: Context, caller: Caller, ticket: TicketId, drawing: TicketFormat) -> BackendResult<Read<Bytes>> {
+        self.enter(&format!("draw_ticket {drawing:?}"))?;
+        let found = self.tickets_of(caller.user).into_iter().find(|view| view.ticket.id == ticket);
+        found.ok_or(Failure::NotFound("ticket"))?;
+        self.read(cx, Bytes::from_static(b"drawn"))
+    }
+}
+
+#[async_trait]
+impl Transfers for Fake {
+    async fn offer_ticket(&self, write: WriteContext, ticket: TicketId, to: String, notify: bool) -> BackendResult<Written<Transfer>> {
+        let WriteContext { caller, .. } = write;
+        self.enter(&format!("offer_ticket {to} {notify}"))?;
+        let found = self.tickets_of(caller.user).into_iter().find(|view| view.ticket.id == ticket);
+        found.ok_or(Failure::NotFound("ticket"))?;
+        self.written(Transfer { ticket, to, until: EXPIRES })
+    }
+
+    async fn reissue_ticket(&self, _: WriteContext, _: TicketId) -> BackendResult<Written<()>> {
+        self.enter("reissue_ticket")?;
+        self.written(())
+    }
+
+    async fn withdraw_offer(&self, write: WriteContext, ticket: TicketId) -> BackendResult<Written<()>> {
+        let WriteContext { caller, .. } = write;
+        self.enter("withdraw_offer")?;
+        let found = self.tickets_of(caller.user).into_iter().find(|view| view.ticket.id == ticket);
+        found.ok_or(Failure::NotFound("ticket"))?;
+        self.written(())
+    }
+
+    async fn offers(&self, cx: Context, caller: Caller) -> BackendResult<Read<TicketPage>> {
+        self.enter("offers")?;
+        self.read(cx, TicketPage { page: Page { items: self.tickets_of(caller.user), next: None }, complete: true })
+    }
+
+    async fn accept_offer(&self, write: WriteContext, ticket: TicketId) -> BackendResult<Written<TicketView>> {
+        let WriteContext { caller, .. } = write;
+        self.enter("accept_offer")?;
+        let found = self.tickets_of(caller.user).into_iter().find(|view| view.ticket.id == ticket);
+        self.written(found.ok_or(Failure::NotFound("offer"))?)
+    }
+}
+
+#[async_trait]
+impl Payments for Fake {
+    async fn sell_in_person(&self, write: WriteContext, event: EventId, hold: HoldId, _: InPersonSale) -> BackendResult<Written<Payment>> {
+        self.pay(write, event, hold, "pm_test_ok".into()).await
+    }
+
+    async fn pay(&self, write: WriteContext, _: EventId, hold: HoldId, method: String) -> BackendResult<Written<Payment>> {
+        let WriteContext { caller, .. } = write;
+        self.enter(&format!("pay {method}"))?;
+        let mut hold = self.the_hold(caller, hold)?;
+        match method.as_str() {
+            "declined" => Err(Failure::Declined { code: "card_declined".into(), hold: Box::new(hold) }),
+            "slow" => {
+                hold.state = HoldState::Paying;
+                hold.order = Some(self.order_id());
+                let next_action = Some("https://bank.example/1".into());
+                let payment = Some(Progress::new(AttemptState::RequiresAction, next_action, None));
+                self.written(Payment::Pending(HoldView { hold, payment }))
+            }
+            _ => self.written(Payment::Confirmed(Confirmation {
+                order: self.order_id(),
+                hold: hold.hold,
+                receipt: RECEIPT,
+                tickets: 2,
+                total: hold.total,
+                currency: euro(),
+            })),
+        }
+    }
+}
+
+#[async_trait]
+impl PaymentMessages for Fake {
+    async fn payment_event(&self, _: Context, body: &[u8], signature: &str) -> BackendResult<()> {
+        self.enter(&format!("payment_event {signature} {}", body.len()))?;
+        if signature == "forged" { Err(Failure::BadSignature("The signature does not match a configured webhook secret.")) } else { Ok(()) }
+    }
+}
+
+impl Diagnostics for Fake {
+    fn digest(&self, group: u32, index: Option<u64>) -> BackendResult<Digest> {
+        self.enter("digest")?;
+        if group == GROUP { Ok(Digest::new(group, index.unwrap_or(100), 0xfeed)) } else { Err(Failure::NotFound("group")) }
+    }
+
+    fn status(&self) -> NodeView {
+        super::node_view()
+    }
+
+    fn ready(&self) -> Result<(), String> {
+        if self.inner.lock().failure.is_some() { Err("no leader for group 3".into()) } else { Ok(()) }
+    }
+
+    fn ready_for_reads(&self) -> Result<(), String> {
+        Ok(())
+    }
+}

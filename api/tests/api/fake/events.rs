@@ -1,0 +1,129 @@
+//! The fake's events.
+
+use std::sync::Arc;
+
+use boxoffice_api::backend::*;
+use boxoffice_ledger::command::*;
+use boxoffice_ledger::ids::*;
+use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex};
+use boxoffice_ledger::outcome::Rejection;
+use boxoffice_ledger::states::SaleState;
+use boxoffice_ledger::time::Timestamp;
+use boxoffice_macros::async_trait;
+
+use super::{Fake, event_id};
+
+#[async_trait]
+impl Events for Fake {
+    async fn list_events(&self, cx: Context, _: &EventFilter, _: usize, _: Option<&str>) -> BackendResult<Read<Page<EventView>>> {
+        self.enter("list_events")?;
+        self.read(cx, self.page())
+    }
+
+    fn more_dates(&self, _: &Event) -> usize {
+        0
+    }
+
+    async fn event(&self, cx: Context, caller: Option<Caller>, event: EventId) -> BackendResult<Read<EventView>> {
+        self.enter("event")?;
+        self.known(event)?;
+        let hidden = self.inner.lock().draft && caller.is_none_or(|caller| caller.role == Role::Customer);
+        if hidden { Err(Failure::NotFound("event")) } else { self.read(cx, self.view(None)) }
+    }
+
+    async fn managed_events(
+        &self,
+        cx: Context,
+        _: Caller,
+        _: Option<When>,
+        _: Option<&str>,
+        _: usize,
+        _: Option<&str>,
+    ) -> BackendResult<Read<Page<ManagedEvent>>> {
+        self.enter("managed_events")?;
+        let managed = ManagedEvent { view: self.view(None), revenue: 12_500, failed_refunds: 0, open_disputes: 0 };
+        self.read(cx, Page { items: vec![managed], next: None })
+    }
+
+    async fn save_event(&self, _: WriteContext, input: EventInput) -> BackendResult<Written<SavedEvent>> {
+        let EventInput { event, problems, .. } = input;
+        if !problems.is_empty() {
+            return Err(Failure::Invalid(problems));
+        }
+        self.enter(if event.version == 0 { "create_event" } else { "update_event" })?;
+        let version = match event.version {
+            0 => 4,
+            4 => 5,
+            _ => return Err(Failure::Rejected(Rejection::VersionMismatch { current: 4 }, self.revision())),
+        };
+        let ready = !self.inner.lock().not_ready || event.status == EventStatus::Draft;
+        let mut view = self.view(Some(Event { id: event_id(), version, ..event }));
+        view.sale.iter_mut().for_each(|sale| sale.has_dynamic_pricing = !view.event.terms.pricing.is_empty());
+        self.written(SavedEvent { view, ready })
+    }
+
+    async fn copy_of_event(&self, _: WriteContext, _: EventId) -> BackendResult<EventView> {
+        Err(Failure::NotFound("event"))
+    }
+
+    async fn delete_draft(&self, _: WriteContext, event: EventId) -> BackendResult<Written<()>> {
+        self.enter("delete_draft")?;
+        self.known(event)?;
+        self.written(())
+    }
+
+    async fn set_capacity(&self, _: WriteContext, _: EventId, area: AreaIndex, capacity: u32) -> BackendResult<Written<()>> {
+        self.enter(&format!("set_capacity {} {capacity}", area.0))?;
+        self.written(())
+    }
+
+    async fn publish_event(&self, _: WriteContext, event: EventId, _: Option<bool>) -> BackendResult<Written<EventView>> {
+        self.enter("publish_event")?;
+        self.known(event)?;
+        self.written(self.view(None))
+    }
+
+    async fn postpone_event(
+        &self,
+        _: WriteContext,
+        event: EventId,
+        starts_at: Option<Timestamp>,
+        _: Option<String>,
+    ) -> BackendResult<Written<EventView>> {
+        self.enter("postpone_event")?;
+        self.known(event)?;
+        let mut view = self.view(None);
+        let changed = Arc::make_mut(&mut view.event);
+        match starts_at {
+            Some(start) => changed.move_start(start),
+            None => changed.is_undated = true,
+        }
+        self.written(view)
+    }
+
+    async fn cancel_event(&self, write: WriteContext, event: EventId, _: String) -> BackendResult<Written<SaleState>> {
+        self.move_sale(write, event, SaleAction::Cancel).await
+    }
+
+    async fn count_recipients(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<u64>> {
+        Ok(Events::event(self, cx, Some(caller), event).await?.map(|_| 0))
+    }
+
+    async fn move_sale(&self, _: WriteContext, event: EventId, action: SaleAction) -> BackendResult<Written<SaleState>> {
+        self.enter(&format!("move_sale {action:?}"))?;
+        self.known(event)?;
+        self.written(SaleState::Paused)
+    }
+
+    async fn block_seats(
+        &self,
+        _: WriteContext,
+        _: EventId,
+        seats: Vec<SeatIndex>,
+        action: BlockAction,
+        _: String,
+    ) -> BackendResult<Written<Vec<HoldId>>> {
+        self.enter(&format!("block_seats {action:?} {}", seats.len()))?;
+        self.written(vec![HoldId(7)])
+    }
+}

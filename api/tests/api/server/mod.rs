@@ -1,0 +1,8 @@
+//! Tests of connections: TLS, limits, proxies, sockets and shutdown.
+
+mod https;
+mod limits;
+mod proxies;
+mod router;
+mod shutdown;
+pub mod sockets;
