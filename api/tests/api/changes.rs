@@ -87,31 +87,10 @@ async fn a_stream_resumes_from_the_last_event_id() {
 }
 
 #[tokio::test]
-async fn a_webhook_shows_its_secret_once() {
-    let app = TestApp::new();
-    let path = format!("/webhook/{}", webhook_id());
-    let staff = async |method: &str, path: &str, body: Value| {
-        let body = if body.is_null() { String::new() } else { body.to_string() };
-        app.as_role(Role::Coordinator, method, path, &body).await
-    };
-    let made = staff("POST", "/webhook", json!({"url": "https://shop.example/in", "types": ["order.confirmed"]})).await;
-    assert_eq!((made.status.as_u16(), &made.json["secret"]), (201, &json!("whsec_x")), "{}", made.text);
-    assert_eq!(made.header("location"), path);
-    for reply in [staff("GET", &path, Value::Null).await, staff("PATCH", &path, json!({"active": true})).await] {
-        assert_eq!((reply.status.as_u16(), reply.json.get("secret")), (200, None), "{}", reply.text);
-    }
-    assert_eq!(staff("GET", "/webhook", Value::Null).await.json["data"][0].get("secret"), None);
-    assert_eq!(staff("POST", &format!("{path}/rotate"), Value::Null).await.json["secret"], "whsec_y");
-    let tried = staff("POST", &format!("{path}/test"), Value::Null).await;
-    assert_eq!((&tried.json["delivered"], &tried.json["status"]), (&json!(false), &json!(500)));
-    let sent = staff("GET", &format!("{path}/delivery"), Value::Null).await;
+async fn a_delivery_without_a_response_has_no_status() {
+    let sent = TestApp::new().staff("GET", &format!("/webhook/{}/delivery", webhook_id()), "").await;
     let line = &sent.json["data"][0];
     assert_eq!((&line["attempts"], &line["delivered"], line.get("status")), (&json!(3), &json!(false), None));
-    let one = staff("POST", &format!("{path}/replay"), json!({"change": "chg_3_7_1"})).await;
-    assert_eq!((&one.json["message"], &one.json["delivered"]), (&json!("chg_3_7_1"), &json!(true)));
-    let all = staff("POST", &format!("{path}/replay"), json!({"after": "chg_3_7_1"})).await;
-    assert_eq!((&all.json["after"], all.json.get("delivered")), (&json!("chg_3_7_1"), None));
-    assert_eq!(staff("DELETE", &path, Value::Null).await.status, 204);
 }
 
 #[tokio::test]
@@ -132,6 +111,4 @@ async fn invalid_webhooks_are_refused_with_a_pointer() {
         assert_eq!((reply.status.as_u16(), &reply.json["errors"][0]["pointer"]), (422, &json!(pointer)), "{body}");
     }
     assert!(app.fake.writes().is_empty(), "{:?}", app.fake.writes());
-    let other = boxoffice_ledger::ids::WebhookId(7);
-    assert_eq!(app.as_role(Role::Coordinator, "GET", &format!("/webhook/{other}"), "").await.status, 404);
 }

@@ -10,7 +10,7 @@ pub mod identity;
 mod import;
 mod inspection;
 mod media;
-pub mod members;
+mod members;
 mod personal_data;
 mod prices;
 mod promos;
@@ -209,6 +209,12 @@ impl Fake {
             Some(failure) => Err(failure.clone()),
             None => Ok(()),
         }
+    }
+
+    /// The result of a call that only `tests/it` tests, with real nodes.
+    fn stub<T>(&self) -> BackendResult<T> {
+        self.enter("stub")?;
+        Err(Failure::NotFound("object"))
     }
 
     fn revision(&self) -> Revision {

@@ -185,6 +185,7 @@ async fn bad_accounts_venues_and_blocks_are_refused_at_the_edge() {
         ("/user", r#"{"email":"a@b","name":"","password":"long enough"}"#, "/name"),
         ("/user", r#"{"email":"a@b","name":"A","password":"short"}"#, "/password"),
         ("/user", r#"{"email":"a@b","name":"A","password":"long enough","role":"operator"}"#, "/role"),
+        ("/user/guest/claim", r#"{"token":"link","password":"x"}"#, "/password"),
         ("/venue", r#"{"name":"X"}"#, "/city"),
         ("/venue", r#"{"name":"X","city":"Y","time_zone":"Mars/Base"}"#, "/time_zone"),
         ("/venue", r#"{"name":"X","city":"Y","time_zone":"../../etc/passwd"}"#, "/time_zone"),

@@ -169,23 +169,6 @@ async fn a_hold_names_the_sale_round_that_its_buyer_saw() {
 }
 
 #[tokio::test]
-async fn a_retry_gets_the_first_outcome_and_another_body_422() {
-    let app = TestApp::new();
-    let token = format!("authorization: Bearer {}", app.token(Role::Customer, 1));
-    let headers = [token.as_str(), "idempotency-key: k1"];
-    let first = app.send("POST", &hold_path(), &headers, r#"{"seats":[4]}"#).await;
-    assert_eq!((first.status, first.header("idempotent-replayed")), (StatusCode::CREATED, ""));
-    let again = app.send("POST", &hold_path(), &headers, r#"{"seats":[4]}"#).await;
-    assert_eq!((again.status, again.header("idempotent-replayed")), (StatusCode::CREATED, "true"));
-    assert_eq!((&again.json["id"], &again.json["revision"]), (&first.json["id"], &first.json["revision"]));
-    let other = app.send("POST", &hold_path(), &headers, r#"{"seats":[5]}"#).await;
-    assert_eq!((other.status, other.code()), (StatusCode::UNPROCESSABLE_ENTITY, "idempotency_key_reused"));
-    let neighbour = format!("authorization: Bearer {}", app.token(Role::Customer, 2));
-    let theirs = app.send("POST", &hold_path(), &[&neighbour, "idempotency-key: k1"], r#"{"seats":[5]}"#).await;
-    assert_eq!(theirs.status, StatusCode::CREATED, "another user's equal key is another request");
-}
-
-#[tokio::test]
 async fn the_map_is_compact_and_lists_seats_on_request() {
     let app = TestApp::new();
     app.user("POST", &hold_path(), r#"{"seats":[1]}"#).await;

@@ -1,4 +1,4 @@
-//! Guests: their sessions and permissions, and the links that they get by e-mail.
+//! Guests: their sessions and permissions.
 
 use boxoffice_ledger::command::Role;
 use serde_json::json;
@@ -24,28 +24,6 @@ async fn an_email_is_enough_to_book() {
     assert!(cookie.json.get("refresh_token").is_none() && cookie.header("set-cookie").contains("HttpOnly"));
     let bad = app.send("POST", "/user/guest", &[], r#"{"email":"nobody"}"#).await;
     assert_eq!(bad.json["errors"][0]["pointer"], "/email");
-}
-
-#[tokio::test]
-async fn the_link_opens_claims_and_hands_over() {
-    let app = TestApp::new();
-    let opened = app.send("POST", "/user/guest/open", &[], r#"{"token":"link"}"#).await;
-    assert_eq!((opened.status.as_u16(), &opened.json["user"]["role"]), (201, &json!("guest")));
-    let body = |token: &str| json!({"token": token, "password": "correct horse battery"}).to_string();
-    let key = "idempotency-key: k";
-    assert_eq!(app.send("POST", "/user/guest/claim", &[key], &body("link")).await.status, 204);
-    let taken = app.send("POST", "/user/guest/claim", &[key], &body("taken")).await;
-    assert_eq!((taken.status.as_u16(), taken.code()), (409, "email_taken"));
-    let weak = app.send("POST", "/user/guest/claim", &[key], r#"{"token":"link","password":"x"}"#).await;
-    assert_eq!(weak.json["errors"][0]["pointer"], "/password");
-    let gone = app.user("POST", "/user/guest/hand-over", r#"{"token":"link"}"#).await;
-    assert_eq!((gone.status.as_u16(), &gone.json["tickets"]), (200, &json!(2)));
-    for path in ["/user/guest/open", "/user/guest/claim"] {
-        let body = if path.ends_with("claim") { body("old") } else { r#"{"token":"old"}"#.into() };
-        let reply = app.send("POST", path, &[key], &body).await;
-        assert_eq!((reply.status.as_u16(), reply.code()), (410, "link_expired"), "{path}");
-    }
-    assert_eq!(app.user("POST", "/user/guest/hand-over", r#"{"token":"old"}"#).await.code(), "link_expired");
 }
 
 #[tokio::test]

@@ -87,15 +87,8 @@ impl Catalog for Fake {
 
 #[async_trait]
 impl Booking for Fake {
-    async fn set_ticket_types(
-        &self,
-        write: WriteContext,
-        _: EventId,
-        hold: HoldId,
-        names: Vec<Option<String>>,
-    ) -> BackendResult<Written<HoldInfo>> {
-        self.enter(&format!("set_ticket_types {names:?}"))?;
-        self.written(self.the_hold(write.caller, hold)?)
+    async fn set_ticket_types(&self, _: WriteContext, _: EventId, _: HoldId, _: Vec<Option<String>>) -> BackendResult<Written<HoldInfo>> {
+        self.stub()
     }
 
     fn check_hold_capacity(&self, _: EventId) -> BackendResult<()> {
@@ -179,9 +172,8 @@ impl Booking for Fake {
 
 #[async_trait]
 impl Refunds for Fake {
-    async fn order_options(&self, cx: Context, _: Caller, _: OrderId, _: Vec<TicketId>) -> BackendResult<Read<OrderOptions>> {
-        self.enter("order_options")?;
-        self.read(cx, OrderOptions { refund: Some(money(12_500, euro())), refund_refusal: None, transferable: true })
+    async fn order_options(&self, _: Context, _: Caller, _: OrderId, _: Vec<TicketId>) -> BackendResult<Read<OrderOptions>> {
+        self.stub()
     }
 
     async fn refund(&self, write: WriteContext, order: OrderId, input: RefundInput) -> BackendResult<Written<RefundView>> {
@@ -282,15 +274,8 @@ impl Tickets for Fake {
         self.read(cx, Page { items: vec![record], next: None })
     }
 
-    async fn tickets(
-        &self,
-        cx: Context,
-        caller: Caller,
-        filter: TicketFilter,
-        _: usize,
-        _: Option<&str>,
-    ) -> BackendResult<Read<TicketPage>> {
-        self.enter(&format!("tickets {:?} {}", filter.when, filter.event.is_some()))?;
+    async fn tickets(&self, cx: Context, caller: Caller, _: TicketFilter, _: usize, _: Option<&str>) -> BackendResult<Read<TicketPage>> {
+        self.enter("tickets")?;
         self.read(cx, TicketPage { page: Page { items: self.tickets_of(caller.user), next: None }, complete: false })
     }
 
@@ -320,35 +305,26 @@ impl Transfers for Fake {
     }
 
     async fn reissue_ticket(&self, _: WriteContext, _: TicketId) -> BackendResult<Written<()>> {
-        self.enter("reissue_ticket")?;
-        self.written(())
+        self.stub()
     }
 
-    async fn withdraw_offer(&self, write: WriteContext, ticket: TicketId) -> BackendResult<Written<()>> {
-        let WriteContext { caller, .. } = write;
-        self.enter("withdraw_offer")?;
-        let found = self.tickets_of(caller.user).into_iter().find(|view| view.ticket.id == ticket);
-        found.ok_or(Failure::NotFound("ticket"))?;
-        self.written(())
+    async fn withdraw_offer(&self, _: WriteContext, _: TicketId) -> BackendResult<Written<()>> {
+        self.stub()
     }
 
-    async fn offers(&self, cx: Context, caller: Caller) -> BackendResult<Read<TicketPage>> {
-        self.enter("offers")?;
-        self.read(cx, TicketPage { page: Page { items: self.tickets_of(caller.user), next: None }, complete: true })
+    async fn offers(&self, _: Context, _: Caller) -> BackendResult<Read<TicketPage>> {
+        self.stub()
     }
 
-    async fn accept_offer(&self, write: WriteContext, ticket: TicketId) -> BackendResult<Written<TicketView>> {
-        let WriteContext { caller, .. } = write;
-        self.enter("accept_offer")?;
-        let found = self.tickets_of(caller.user).into_iter().find(|view| view.ticket.id == ticket);
-        self.written(found.ok_or(Failure::NotFound("offer"))?)
+    async fn accept_offer(&self, _: WriteContext, _: TicketId) -> BackendResult<Written<TicketView>> {
+        self.stub()
     }
 }
 
 #[async_trait]
 impl Payments for Fake {
-    async fn sell_in_person(&self, write: WriteContext, event: EventId, hold: HoldId, _: InPersonSale) -> BackendResult<Written<Payment>> {
-        self.pay(write, event, hold, "pm_test_ok".into()).await
+    async fn sell_in_person(&self, _: WriteContext, _: EventId, _: HoldId, _: InPersonSale) -> BackendResult<Written<Payment>> {
+        self.stub()
     }
 
     async fn pay(&self, write: WriteContext, _: EventId, hold: HoldId, method: String) -> BackendResult<Written<Payment>> {

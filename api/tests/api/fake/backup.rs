@@ -19,7 +19,7 @@ fn ended(failure: &str) -> BackupView {
     BackupView::ended(BackupNote { backup: BackupId(76), started_at, ended_at, node: 2, bytes: 12_345, until, failure: failure.into() })
 }
 
-pub fn status() -> BackupStatus {
+fn status() -> BackupStatus {
     BackupStatus {
         enabled: true,
         target: "/backups".into(),
@@ -71,13 +71,11 @@ impl Backups for Fake {
 
 #[async_trait]
 impl Restores for Fake {
-    async fn lost_payments(&self, cx: Context, _: Option<&str>) -> BackendResult<Read<Page<LostPayment>>> {
-        self.enter("lost_payments")?;
-        self.read(cx, Page { items: Vec::new(), next: None })
+    async fn lost_payments(&self, _: Context, _: Option<&str>) -> BackendResult<Read<Page<LostPayment>>> {
+        self.stub()
     }
 
     async fn activate(&self, _: WriteContext, _: u64) -> BackendResult<Written<()>> {
-        self.enter("activate")?;
-        Ok(Written { value: (), revision: self.revision(), replayed: false })
+        self.stub()
     }
 }

@@ -1,7 +1,7 @@
-//! The fake's changes and webhooks: five changes in two groups, and one webhook.
+//! The fake's changes and webhooks: five changes in two groups, and one failed delivery.
 
 use boxoffice_ledger::model::change::{ChangeId, EventChange, TicketChange};
-use boxoffice_ledger::model::webhooks::{Webhook, WebhookDelivery};
+use boxoffice_ledger::model::webhooks::WebhookDelivery;
 use boxoffice_ledger::states::OrderState;
 use boxoffice_macros::async_trait;
 use tokio::sync::watch;
@@ -30,31 +30,6 @@ fn all() -> Vec<ChangeView> {
     changes.into_iter().map(view).collect()
 }
 
-impl Fake {
-    fn the_webhook(&self, caller: Caller, url: &str, types: Vec<String>, secret: Option<&str>) -> WebhookView {
-        let webhook = Webhook {
-            id: webhook_id(),
-            owner: caller.user,
-            url: url.into(),
-            types,
-            event: None,
-            active: true,
-            secret_epoch: 1,
-            old_secret_until: Timestamp(0),
-            created_at: EXPIRES,
-            disabled_at: None,
-            version: 1,
-            set_at: Timestamp(0),
-            unnotified: None,
-        };
-        WebhookView { webhook: Arc::new(webhook), failing_since: None, secret: secret.map(Into::into) }
-    }
-
-    fn known_webhook(&self, id: WebhookId) -> BackendResult<()> {
-        if id == webhook_id() { Ok(()) } else { Err(Failure::NotFound("webhook")) }
-    }
-}
-
 #[async_trait]
 impl ChangeFeed for Fake {
     async fn changes(&self, _: Context, _: Caller, filter: &ChangeFilter, after: &After, limit: usize) -> BackendResult<ChangePage> {
@@ -80,61 +55,40 @@ impl ChangeFeed for Fake {
 
 #[async_trait]
 impl WebhookAdmin for Fake {
-    async fn create_webhook(&self, write: WriteContext, new: WebhookInput) -> BackendResult<Written<WebhookView>> {
-        let WriteContext { caller, .. } = write;
-        self.enter(&format!("create_webhook {new:?}"))?;
-        self.written(self.the_webhook(caller, &new.url, new.types, Some("whsec_x")))
+    async fn create_webhook(&self, _: WriteContext, _: WebhookInput) -> BackendResult<Written<WebhookView>> {
+        self.stub()
     }
 
-    async fn webhooks(&self, cx: Context, caller: Caller) -> BackendResult<Read<Vec<WebhookView>>> {
-        self.enter("webhooks")?;
-        self.read(cx, vec![self.the_webhook(caller, "https://shop.example/in", vec![], None)])
+    async fn webhooks(&self, _: Context, _: Caller) -> BackendResult<Read<Vec<WebhookView>>> {
+        self.stub()
     }
 
-    async fn webhook(&self, cx: Context, caller: Caller, id: WebhookId) -> BackendResult<Read<WebhookView>> {
-        self.enter("webhook")?;
-        self.known_webhook(id)?;
-        self.read(cx, self.the_webhook(caller, "https://shop.example/in", vec![], None))
+    async fn webhook(&self, _: Context, _: Caller, _: WebhookId) -> BackendResult<Read<WebhookView>> {
+        self.stub()
     }
 
-    async fn change_webhook(&self, write: WriteContext, id: WebhookId, patch: WebhookPatch) -> BackendResult<Written<WebhookView>> {
-        let WriteContext { caller, .. } = write;
-        self.enter(&format!("change_webhook {patch:?}"))?;
-        self.known_webhook(id)?;
-        self.written(self.the_webhook(caller, "https://shop.example/in", vec![], None))
+    async fn change_webhook(&self, _: WriteContext, _: WebhookId, _: WebhookPatch) -> BackendResult<Written<WebhookView>> {
+        self.stub()
     }
 
-    async fn rotate_webhook(&self, write: WriteContext, id: WebhookId) -> BackendResult<Written<WebhookView>> {
-        let WriteContext { caller, .. } = write;
-        self.enter("rotate_webhook")?;
-        self.known_webhook(id)?;
-        self.written(self.the_webhook(caller, "https://shop.example/in", vec![], Some("whsec_y")))
+    async fn rotate_webhook(&self, _: WriteContext, _: WebhookId) -> BackendResult<Written<WebhookView>> {
+        self.stub()
     }
 
-    async fn delete_webhook(&self, _: WriteContext, id: WebhookId) -> BackendResult<Written<()>> {
-        self.enter("delete_webhook")?;
-        self.known_webhook(id)?;
-        self.written(())
+    async fn delete_webhook(&self, _: WriteContext, _: WebhookId) -> BackendResult<Written<()>> {
+        self.stub()
     }
 
-    async fn test_webhook(&self, _: Context, _: Caller, id: WebhookId) -> BackendResult<Replayed> {
-        self.enter("test_webhook")?;
-        self.known_webhook(id)?;
-        Ok(Replayed::sent("msg_1".into(), 500, "it answered 500".into()))
+    async fn test_webhook(&self, _: Context, _: Caller, _: WebhookId) -> BackendResult<Replayed> {
+        self.stub()
     }
 
-    async fn replay_webhook(&self, _: WriteContext, id: WebhookId, replay: Replay) -> BackendResult<Replayed> {
-        self.enter(&format!("replay_webhook {replay:?}"))?;
-        self.known_webhook(id)?;
-        Ok(match replay {
-            Replay::One(change) => Replayed::sent(change.to_string(), 204, String::new()),
-            Replay::After(after) => Replayed::scheduled(after),
-        })
+    async fn replay_webhook(&self, _: WriteContext, _: WebhookId, _: Replay) -> BackendResult<Replayed> {
+        self.stub()
     }
 
-    async fn deliveries(&self, cx: Context, _: Caller, id: WebhookId) -> BackendResult<Read<Vec<DeliveryView>>> {
+    async fn deliveries(&self, cx: Context, _: Caller, _: WebhookId) -> BackendResult<Read<Vec<DeliveryView>>> {
         self.enter("deliveries")?;
-        self.known_webhook(id)?;
         let error = "no connection".to_owned();
         let delivery =
             WebhookDelivery { message: "chg_3_7_1".into(), kind: "order.confirmed".into(), at: EXPIRES, attempts: 3, status: 0, error };

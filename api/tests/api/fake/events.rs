@@ -33,16 +33,14 @@ impl Events for Fake {
 
     async fn managed_events(
         &self,
-        cx: Context,
+        _: Context,
         _: Caller,
         _: Option<When>,
         _: Option<&str>,
         _: usize,
         _: Option<&str>,
     ) -> BackendResult<Read<Page<ManagedEvent>>> {
-        self.enter("managed_events")?;
-        let managed = ManagedEvent { view: self.view(None), revenue: 12_500, failed_refunds: 0, open_disputes: 0 };
-        self.read(cx, Page { items: vec![managed], next: None })
+        self.stub()
     }
 
     async fn save_event(&self, _: WriteContext, input: EventInput) -> BackendResult<Written<SavedEvent>> {
@@ -66,15 +64,12 @@ impl Events for Fake {
         Err(Failure::NotFound("event"))
     }
 
-    async fn delete_draft(&self, _: WriteContext, event: EventId) -> BackendResult<Written<()>> {
-        self.enter("delete_draft")?;
-        self.known(event)?;
-        self.written(())
+    async fn delete_draft(&self, _: WriteContext, _: EventId) -> BackendResult<Written<()>> {
+        self.stub()
     }
 
-    async fn set_capacity(&self, _: WriteContext, _: EventId, area: AreaIndex, capacity: u32) -> BackendResult<Written<()>> {
-        self.enter(&format!("set_capacity {} {capacity}", area.0))?;
-        self.written(())
+    async fn set_capacity(&self, _: WriteContext, _: EventId, _: AreaIndex, _: u32) -> BackendResult<Written<()>> {
+        self.stub()
     }
 
     async fn publish_event(&self, _: WriteContext, event: EventId, _: Option<bool>) -> BackendResult<Written<EventView>> {
@@ -105,8 +100,8 @@ impl Events for Fake {
         self.move_sale(write, event, SaleAction::Cancel).await
     }
 
-    async fn count_recipients(&self, cx: Context, caller: Caller, event: EventId) -> BackendResult<Read<u64>> {
-        Ok(Events::event(self, cx, Some(caller), event).await?.map(|_| 0))
+    async fn count_recipients(&self, _: Context, _: Caller, _: EventId) -> BackendResult<Read<u64>> {
+        self.stub()
     }
 
     async fn move_sale(&self, _: WriteContext, event: EventId, action: SaleAction) -> BackendResult<Written<SaleState>> {

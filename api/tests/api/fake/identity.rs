@@ -107,9 +107,8 @@ impl Identity for Fake {
         self.inner.lock().calls.push(format!("ask_password_reset {email}"));
     }
 
-    async fn reset_password(&self, _: Context, request: Request, token: &str, _: String) -> BackendResult<Written<String>> {
-        self.enter(&format!("reset_password {:032x}", request.id.0))?;
-        if token == "link" { self.written("device-2".into()) } else { Err(Failure::LinkExpired) }
+    async fn reset_password(&self, _: Context, _: Request, _: &str, _: String) -> BackendResult<Written<String>> {
+        self.stub()
     }
 
     async fn request_email_change(&self, _: Context, _: Caller, _: String, email: String) -> BackendResult<()> {
@@ -121,9 +120,8 @@ impl Identity for Fake {
         if token == "link" { Ok(self.account_of(UserId(1), "new@example.org")) } else { Err(Failure::LinkExpired) }
     }
 
-    async fn undo_email_change(&self, _: Context, _: Request, token: &str, _: String) -> BackendResult<Written<String>> {
-        self.enter("undo_email_change")?;
-        if token == "link" { self.written("device-2".into()) } else { Err(Failure::LinkExpired) }
+    async fn undo_email_change(&self, _: Context, _: Request, _: &str, _: String) -> BackendResult<Written<String>> {
+        self.stub()
     }
 
     async fn create_key(&self, _: WriteContext, new: NewKey) -> BackendResult<Written<KeyView>> {
@@ -137,9 +135,8 @@ impl Identity for Fake {
         self.read(cx, vec![KeyView { created_at: Some(Rfc3339(Timestamp(0))), ..KeyView::new(KeyId(9), new) }])
     }
 
-    async fn revoke_key(&self, _: Context, _: Caller, key: KeyId) -> BackendResult<Written<()>> {
-        self.enter("revoke_key")?;
-        if key == KeyId(9) { self.written(()) } else { Err(Failure::NotFound("key")) }
+    async fn revoke_key(&self, _: Context, _: Caller, _: KeyId) -> BackendResult<Written<()>> {
+        self.stub()
     }
 
     async fn key_holder(&self, _: Context, text: &str) -> BackendResult<Option<(Caller, Scopes)>> {

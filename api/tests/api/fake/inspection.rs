@@ -42,13 +42,11 @@ impl Inspection for Fake {
 
 #[async_trait]
 impl PaymentRecords for Fake {
-    async fn ledger_payments(&self, cx: Context, _: usize, _: Option<&str>) -> BackendResult<Read<Page<PaymentRecord>>> {
-        self.enter("ledger_payments")?;
-        self.read(cx, Page { items: Vec::new(), next: None })
+    async fn ledger_payments(&self, _: Context, _: usize, _: Option<&str>) -> BackendResult<Read<Page<PaymentRecord>>> {
+        self.stub()
     }
 
-    async fn provider_payments(&self, cx: Context, _: Option<&str>) -> BackendResult<Read<Page<PaymentRecord>>> {
-        self.enter("provider_payments")?;
-        self.read(cx, Page { items: Vec::new(), next: None })
+    async fn provider_payments(&self, _: Context, _: Option<&str>) -> BackendResult<Read<Page<PaymentRecord>>> {
+        self.stub()
     }
 }

@@ -55,16 +55,12 @@ impl Queues for Fake {
         self.read(cx, QueueStatus { entered: 3, holding: 2, bypasses: 1, voided: 0 })
     }
 
-    async fn queue_inside(&self, cx: Context, _: Caller, event: EventId, _: usize) -> BackendResult<Read<Vec<Inside>>> {
-        self.enter("queue_inside")?;
-        self.known(event)?;
-        self.read(cx, Vec::new())
+    async fn queue_inside(&self, _: Context, _: Caller, _: EventId, _: usize) -> BackendResult<Read<Vec<Inside>>> {
+        self.stub()
     }
 
-    async fn void_places(&self, _: WriteContext, event: EventId, _: Vec<PersonId>, _: String) -> BackendResult<Written<()>> {
-        self.enter("void_places")?;
-        self.known(event)?;
-        self.written(())
+    async fn void_places(&self, _: WriteContext, _: EventId, _: Vec<PersonId>, _: String) -> BackendResult<Written<()>> {
+        self.stub()
     }
 
     async fn queue(&self, cx: Context, event: EventId) -> BackendResult<Read<QueueView>> {
@@ -108,10 +104,8 @@ impl Queues for Fake {
         if tile == 0 { Ok((Bytes::from_static(&[5; 16]), false)) } else { Err(Failure::NotFound("tile")) }
     }
 
-    async fn queue_proof(&self, _: Context, event: EventId, number: u64) -> BackendResult<QueueProof> {
-        self.enter("queue_proof")?;
-        self.known(event)?;
-        Ok(QueueProof { person: Text(PersonId(number.into())), number, count: 90, path: vec![Text(Hash([1; 32]))] })
+    async fn queue_proof(&self, _: Context, _: EventId, _: u64) -> BackendResult<QueueProof> {
+        self.stub()
     }
 
     async fn queue_entries(&self, cx: Context, event: EventId, _: usize, _: Option<&str>) -> BackendResult<Read<Page<QueueEntry>>> {

@@ -10,13 +10,6 @@ use boxoffice_macros::async_trait;
 
 use super::Fake;
 
-impl Fake {
-    pub(super) fn without_records<T>(&self) -> BackendResult<T> {
-        self.enter("records")?;
-        Err(Failure::NotFound("event"))
-    }
-}
-
 #[async_trait]
 impl Records for Fake {
     async fn find_orders(
@@ -26,7 +19,7 @@ impl Records for Fake {
         _: EventId,
         _: RecordQuery<OrderId, OrderState>,
     ) -> BackendResult<Read<Found<OrderId>>> {
-        self.without_records()
+        self.stub()
     }
 
     async fn find_tickets(
@@ -36,41 +29,41 @@ impl Records for Fake {
         _: EventId,
         _: RecordQuery<TicketId, TicketState>,
     ) -> BackendResult<Read<Found<TicketId>>> {
-        self.without_records()
+        self.stub()
     }
 
     async fn people(&self, _: Context, _: Vec<UserId>) -> BackendResult<People> {
-        self.without_records()
+        self.stub()
     }
 
     async fn report(&self, _: Context, _: Caller, _: EventId) -> BackendResult<Read<(EventView, Report)>> {
-        self.without_records()
+        self.stub()
     }
 
     async fn waiting_buyers(&self, _: Context, _: Caller, _: EventId) -> BackendResult<Read<Vec<(UserId, WaitlistView)>>> {
-        self.without_records()
+        self.stub()
     }
 
     async fn record_export(&self, _: Context, _: Caller, _: EventId, _: &str) -> BackendResult<()> {
-        self.without_records()
+        self.stub()
     }
 
     async fn print_order(&self, _: WriteContext, _: OrderId) -> BackendResult<Vec<TicketView>> {
-        self.without_records()
+        self.stub()
     }
 
     async fn resend_order(&self, _: WriteContext, _: OrderId) -> BackendResult<Written<()>> {
-        self.without_records()
+        self.stub()
     }
 }
 
 #[async_trait]
 impl Reservations for Fake {
     async fn reservations(&self, _: Context, _: EventId, _: Option<String>) -> BackendResult<Read<Vec<Reservation>>> {
-        self.without_records()
+        self.stub()
     }
 
     async fn change_reservation(&self, _: WriteContext, _: EventId, _: HoldId, _: ReservationAction) -> BackendResult<Written<()>> {
-        self.without_records()
+        self.stub()
     }
 }
