@@ -1,4 +1,9 @@
 //! An in-memory backend with one venue and one event, whose seats can be held and paid. Tests can make its calls fail.
+//!
+//! A real node in the process would need less code, but is slower. For eight tests of prices and
+//! promo codes, it saved a quarter of the code. They took ten times the CPU time on a shared node
+//! with three groups, and over thirty times with a node each. A real node also cannot produce every
+//! failure, or an exact sequence of revisions, on demand.
 
 mod archive;
 mod backend;
