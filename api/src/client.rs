@@ -19,7 +19,7 @@ use reqwest::{Method, StatusCode};
 use serde_json::{Value, json};
 
 pub use import::{IMPORT_BATCH, ImportTerms};
-pub use prices::{LevelPrice, Prices, parse_time, read_policy};
+pub use prices::{LevelPrice, Prices};
 pub use queue::{
     OwnPlace, PromisedTerms, PublishedQueue, QueueAudit, QueueCloseTime, QueueClosing, QueueDraw, QueueDrawResult, QueueEntry, QueueKeys,
     QueueRecord, Saved, SignatureError,

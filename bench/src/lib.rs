@@ -1,6 +1,6 @@
 //! `boxoffice bench book`: sells all seats of an event on a running cluster. Reports speed and cost, and checks the result. The method:
 //!
-//! - The event is free by default, so a sale is two durable commits: hold and pay (`bench purchase` pays as the shop does).
+//! - The event is free, so a sale is two durable commits: hold and pay (`bench purchase` pays as the shop does).
 //!   A share of the attempts asks for seats that are sold and must be refused.
 //! - The tokens of buyers are signed with the cluster's secret, so hashing passwords is not measured. Rate limits stay on: the generator's
 //!   address must be in `limits.exempt`, and `user_per_minute` must allow the load.
@@ -8,10 +8,8 @@
 //!   counts from the scheduled time.
 //! - CPU time, fdatasync calls and log bytes come from the nodes' counters before the run, and after all tickets are delivered. The
 //!   generator's CPU time is reported separately.
-//! - At the end, the seat map of every node is compared with the acknowledged sales. With `--pricing demand`, every price is recomputed
-//!   from its recorded inputs.
+//! - At the end, the seat map of every node is compared with the acknowledged sales.
 
-pub mod archive;
 pub mod booking;
 pub mod compare;
 pub mod http;
@@ -21,7 +19,6 @@ pub mod mix;
 mod provider;
 mod purchase;
 pub mod read;
-pub mod records;
 pub mod rush;
 pub mod scale;
 pub mod search;
@@ -39,7 +36,7 @@ use std::time::Duration;
 use boxoffice_ledger::command::Role;
 use clap::{Args, Subcommand, ValueEnum};
 
-use booking::load::{Arrivals, Progress, Workload};
+use booking::load::{Arrivals, Workload};
 use booking::report::{Cost, Run};
 use setup::Cluster;
 
@@ -78,12 +75,6 @@ enum Benchmark {
     /// Mix reads and bookings, 100 to 1 by default.
     #[command(after_help = "Example:\n  boxoffice bench mix --config node.toml")]
     Mix(mix::MixArgs),
-    /// Measure what past events cost: memory, start, files, receipts and late refunds.
-    #[command(after_help = "Example:\n  boxoffice bench archive --config node.toml")]
-    Archive(archive::ArchiveArgs),
-    /// Measure what staff wait for in a large event, and what an export costs a running sale.
-    #[command(after_help = "Example:\n  boxoffice bench records --config node.toml")]
-    Records(records::RecordsArgs),
     /// Start clusters of several sizes on this machine, book the same orders on each, and count the work of each node. Exits with 1 if the
     /// busiest of six nodes applies more than 0.65 of the booking entries, with 2 if the run is invalid.
     #[command(after_help = "Example:\n  boxoffice bench scale --nodes 3,6,12 --orders 2400")]
@@ -94,12 +85,6 @@ enum Benchmark {
 enum Loop {
     Closed,
     Open,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-enum PricingKind {
-    Fixed,
-    Demand,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -128,21 +113,12 @@ struct BookArgs {
     /// Attempts per second in the open loop.
     #[arg(long, default_value_t = 2000.0)]
     rate: f64,
-    /// Fixed prices, or prices that follow demand (paid through the test provider).
-    #[arg(long, value_enum, default_value_t = PricingKind::Fixed)]
-    pricing: PricingKind,
-    /// Record the last run's sales in this file, for `boxoffice price simulate`.
-    #[arg(long)]
-    record: Option<PathBuf>,
     /// Percentage of attempts that ask for a sold seat.
     #[arg(long, default_value_t = 20, value_parser = clap::value_parser!(u64).range(0..=95))]
     refused_percent: u64,
     /// Stop after this many seconds even if seats are left.
     #[arg(long)]
     seconds: Option<u64>,
-    /// Create backups continuously during the run, to compare with a run without them.
-    #[arg(long)]
-    backups: bool,
     /// Threads that generate load.
     #[arg(long, default_value_t = 1)]
     threads: usize,
@@ -165,8 +141,6 @@ pub fn run(args: &BenchArgs, start: scale::Start) -> anyhow::Result<ExitCode> {
         Benchmark::Search(args) => search::run(args).map(|()| ExitCode::SUCCESS),
         Benchmark::Live(args) => live::run(args).map(exit_code),
         Benchmark::Mix(args) => mix::run(args),
-        Benchmark::Archive(args) => archive::run(args).map(|()| ExitCode::SUCCESS),
-        Benchmark::Records(args) => records::run(args).map(|()| ExitCode::SUCCESS),
         Benchmark::Scale(args) => Ok(scale::run(args, start)),
     }
 }
@@ -192,13 +166,10 @@ fn book(args: &BookArgs) -> anyhow::Result<ExitCode> {
 }
 
 fn run_once(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &BookArgs, clients: usize) -> anyhow::Result<Run> {
-    let moving = args.pricing == PricingKind::Demand;
-    let price = if moving { 1_000 } else { 0 };
     let run = new_id::entropy() as u64;
     let (mut coordinator, mut nodes) = (cluster.clients(Role::Coordinator)?.remove(0), cluster.clients(Role::Operator)?);
     let rate = (args.mode == Loop::Open).then_some(args.rate);
-    let terms = if moving { booking::prices::demand(price) } else { serde_json::Value::Null };
-    let event = runtime.block_on(setup::put_on_sale_with(&mut coordinator, args.seats, price, terms))?;
+    let event = runtime.block_on(setup::put_on_sale(&mut coordinator, args.seats, 0))?;
     let workload = Workload {
         endpoints: cluster.endpoints.clone(),
         event: event.clone(),
@@ -214,26 +185,10 @@ fn run_once(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &BookArg
     let (group, mut holder) = runtime.block_on(cluster.holder_of(&event))?;
     let before = runtime.block_on(Cost::read(&mut nodes))?;
     let own_before = booking::report::own_cpu_us()?;
-    let backups = args.backups.then(|| booking::backups::Backups::start(cluster)).transpose()?;
-    let progress = Arc::new(Progress::default());
-    let (tally, measured) = std::thread::scope(|scope| {
-        let measuring = scope.spawn(|| runtime.block_on(booking::delivery::measure(cluster, &event, args.seats, &progress)));
-        let tally = booking::load::run(&workload, &progress);
-        progress.stop();
-        (tally, measuring.join())
-    });
-    let (mut tally, (delays, sales)) = (tally?, measured.map_err(|_| anyhow::anyhow!("a buyer panicked"))??);
-    tally.sales.extend(sales);
-    runtime.block_on(booking::delivery::finish(&mut holder, group))?;
+    let tally = booking::load::run(&workload, &Arc::default())?;
+    runtime.block_on(booking::report::wait_for_deliveries(&mut holder, group))?;
     let own_cpu_us = booking::report::own_cpu_us()?.saturating_sub(own_before);
     let cost = runtime.block_on(Cost::read(&mut nodes))?.since(before);
-    let backups = backups.map(booking::backups::Backups::end).transpose()?;
-    let mut violations = runtime.block_on(booking::verify::check(&mut nodes, &event, args.seats as usize, &tally))?;
-    if moving {
-        violations.extend(runtime.block_on(booking::prices::check(&cluster.endpoints, &event))?);
-    }
-    if let Some(path) = &args.record {
-        runtime.block_on(booking::prices::record(&cluster.endpoints, coordinator.token(), &event, path))?;
-    }
-    Ok(Run { event, clients, rate, tally, delays, cost, own_cpu_us, backups, violations })
+    let violations = runtime.block_on(booking::verify::check(&mut nodes, &event, args.seats as usize, &tally))?;
+    Ok(Run { event, clients, rate, tally, cost, own_cpu_us, violations })
 }

@@ -1,7 +1,6 @@
 //! Typed calls for prices that change. Each change has its inputs, so that clients can compute it again.
 
 use boxoffice_ledger::model::pricing::{Inputs, Policy, PriceCause, PriceChange, Trail};
-use boxoffice_ledger::time::Timestamp;
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -104,7 +103,7 @@ impl LevelPrice {
     ///
     /// # Errors
     /// If this build does not know the policy of that time.
-    pub fn root(&self) -> Result<Trail, ClientError> {
+    fn root(&self) -> Result<Trail, ClientError> {
         let from = &self.history_from;
         Ok(Trail { version: from.version, price: from.price, policy: policy(&from.policy)? })
     }
@@ -158,35 +157,6 @@ impl Client {
             next = format!("{path}&cursor={cursor}");
         }
     }
-
-    /// The changes of an event with these types, oldest first.
-    ///
-    /// # Errors
-    /// If the token does not belong to a coordinator of the event, among others; see [`ClientError`].
-    pub async fn changes(&self, event: &str, types: &str) -> Result<Vec<Value>, ClientError> {
-        let path = format!("/changes?event={event}&type={types}&limit=1000");
-        let (mut all, mut next) = (Vec::new(), path.clone());
-        loop {
-            let Value::Array(lines) = self.get(&next).await? else { return Err(ClientError::Response("expected JSON lines".into())) };
-            let Some(last) = lines.last().and_then(|line| line["id"].as_str()) else { return Ok(all) };
-            next = format!("{path}&after={last}");
-            all.extend(lines);
-        }
-    }
-}
-
-/// Parses a price policy from JSON.
-///
-/// # Errors
-/// A description of the invalid fields.
-pub fn read_policy(text: &[u8]) -> Result<Policy, ClientError> {
-    let body = serde_json::from_slice(text).map_err(|error| ClientError::Response(format!("invalid price policy: {error}")))?;
-    policy(&body)
-}
-
-/// Parses an RFC 3339 time.
-pub fn parse_time(text: &str) -> Option<Timestamp> {
-    timestamp(text)
 }
 
 fn policy(body: &PricePolicyBody) -> Result<Policy, ClientError> {
@@ -269,13 +239,5 @@ mod tests {
             let json = serde_json::to_value(PriceChangeOut::new(LevelIndex(3), &change, euro)).unwrap();
             assert_eq!(read_change(typed(json).unwrap()).unwrap(), (3, change));
         }
-    }
-
-    #[test]
-    fn an_invalid_policy_is_refused_with_the_field() {
-        let error = read_policy(br#"{"type":"demand","floor":5,"ceiling":4}"#).unwrap_err();
-        assert!(error.to_string().contains("/ceiling"), "{error}");
-        assert!(read_policy(b"{}").is_err());
-        assert_eq!(read_policy(br#"{"type":"fixed"}"#).unwrap(), Policy::Fixed);
     }
 }

@@ -91,7 +91,7 @@ impl Progress {
     }
 
     /// The next seat that nobody has asked for, of an event with this many.
-    pub fn take_seat(&self, seats: u32) -> Option<u32> {
+    fn take_seat(&self, seats: u32) -> Option<u32> {
         u32::try_from(self.next_seat.fetch_add(1, Ordering::Relaxed)).ok().filter(|seat| *seat < seats)
     }
 

@@ -1,15 +1,19 @@
 //! The cost and the result of a run, from the nodes' own counters, as a table or as JSON.
 
 use std::fmt::Write;
+use std::time::{Duration, Instant};
 
-use anyhow::Context;
+use anyhow::{Context, ensure};
+use boxoffice_cluster_config::ids::GroupId;
 use hdrhistogram::Histogram;
 use serde_json::{Value, json};
 
-use super::backups::BackupCount;
-use super::delivery::Delays;
 use super::load::Tally;
 use crate::http::client::Client;
+
+/// How long the outboxes may take to deliver all tickets after a sale.
+const DELIVERY_TIMEOUT: Duration = Duration::from_secs(120);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The sum of all nodes' counters.
 #[derive(Clone, Copy, Debug, Default)]
@@ -44,6 +48,19 @@ impl Cost {
             log_bytes: self.log_bytes.saturating_sub(earlier.log_bytes),
         }
     }
+}
+
+/// Waits until the outbox of a group is empty. Deliveries belong to the cost of a sale, even if they take place after it.
+/// `operator` is a client of a holder of the group.
+pub async fn wait_for_deliveries(operator: &mut Client, group: GroupId) -> anyhow::Result<()> {
+    let since = Instant::now();
+    let metric = format!("boxoffice_outbox_waiting_records{{group=\"{}\"}}", group.0);
+    let waits = |line: &str| line.starts_with(&metric) && !line.ends_with(" 0.0");
+    while String::from_utf8_lossy(&operator.bytes("/metrics").await?).lines().any(waits) {
+        ensure!(since.elapsed() < DELIVERY_TIMEOUT, "the outbox is not empty after {} s", DELIVERY_TIMEOUT.as_secs());
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+    Ok(())
 }
 
 /// The CPU time of this process since its start, in microseconds. The resolution is a clock tick.
@@ -87,12 +104,9 @@ pub struct Run {
     /// Attempts per second in an open loop; `None` = closed loop.
     pub rate: Option<f64>,
     pub tally: Tally,
-    pub delays: Delays,
     pub cost: Cost,
     /// The CPU time of this process during the run, in microseconds.
     pub own_cpu_us: u64,
-    /// The backups that were created during the run.
-    pub backups: Option<BackupCount>,
     /// Differences between the nodes' state and the acknowledged sales.
     pub violations: Vec<String>,
 }
@@ -132,12 +146,10 @@ impl Run {
                 "refuse": percentiles(&self.tally.refuse),
                 "sale": percentiles(&self.tally.sale),
             },
-            "listed_within_ms": {"ticket": self.delays.ticket.as_millis(), "order": self.delays.order.as_millis()},
             "server_cpu_seconds_per_10000_sold": self.per_sold(self.cost.cpu_us) / 100.0,
             "generator_cpu_seconds_per_10000_sold": self.per_sold(self.own_cpu_us) / 100.0,
             "log_bytes_per_sold": self.per_sold(self.cost.log_bytes),
             "fsyncs_per_sold": self.per_sold(self.cost.fsyncs),
-            "backups": self.backups.map(|made| json!({"count": made.count, "bytes": made.bytes, "seconds": made.took.as_secs_f64()})),
             "violations": self.violations,
         })
     }
@@ -157,16 +169,11 @@ impl Run {
             let at = |quantile: f64| histogram.value_at_quantile(quantile) as f64 / 1000.0;
             line(&format!("{name} p50 / p99 / p99.9"), format!("{:.2} / {:.2} / {:.2} ms", at(0.5), at(0.99), at(0.999)));
         }
-        let Delays { ticket, order, samples } = self.delays;
-        line("ticket / order listed within", format!("{} / {} ms, {samples} buyers measured", ticket.as_millis(), order.as_millis()));
         line("server CPU per 10,000 sold", format!("{:.2} s over all nodes", self.per_sold(self.cost.cpu_us) / 100.0));
         line("generator CPU per 10,000 sold", format!("{:.2} s", self.per_sold(self.own_cpu_us) / 100.0));
         line("log bytes per sold seat", format!("{:.0} over all nodes", self.per_sold(self.cost.log_bytes)));
         line("fdatasync per sold seat", format!("{:.3} over all nodes", self.per_sold(self.cost.fsyncs)));
         line("retries, unknown outcomes", format!("{}, {}", self.tally.retries, self.tally.unknown.len()));
-        if let Some(made) = self.backups {
-            line("backups during the run", format!("{}, {} bytes in {:.1} s", made.count, made.bytes, made.took.as_secs_f64()));
-        }
         for (what, count) in &self.tally.wrong {
             line("UNEXPECTED", format!("{what}: {count} times"));
         }
@@ -193,7 +200,7 @@ mod tests {
     #[test]
     fn own_cpu_time_is_read() {
         let before = own_cpu_us().unwrap();
-        let start = std::time::Instant::now();
+        let start = Instant::now();
         let mut sum = 0_u64;
         while start.elapsed().as_millis() < 60 {
             sum = sum.wrapping_mul(31).wrapping_add(1);

@@ -1,8 +1,5 @@
-//! `boxoffice price`: shows dynamic prices, recomputes them, and simulates another policy on recorded sales.
+//! `boxoffice price`: shows dynamic prices, and recomputes them.
 
-mod simulate;
-
-use std::path::PathBuf;
 use std::process::ExitCode;
 
 use boxoffice_api::client::{Client, LevelPrice};
@@ -12,7 +9,6 @@ use serde_json::{Value, json};
 use crate::connection::Connection;
 use crate::terminal::exit;
 use crate::terminal::output::{Output, money, table};
-use boxoffice_bench::booking::record::record;
 
 /// Works with prices.
 #[derive(Subcommand)]
@@ -26,13 +22,6 @@ pub enum PriceCommand {
     /// Recompute every price of an event from its recorded inputs. Exit code 8 if one differs.
     #[command(after_help = "Example:\n  boxoffice price verify evt_01k8...")]
     Verify(EventArgs),
-    /// Record the sales of an event for `simulate`. Needs its coordinator's token.
-    #[command(after_help = "Example:\n  boxoffice price record evt_01k8... > sale.jsonl")]
-    Record(EventArgs),
-    /// Simulate another price policy on recorded sales. Needs no cluster.
-    #[command(after_help = "Examples:\n  boxoffice price simulate --policy policy.json sale.jsonl\n  \
-                      echo '{\"type\":\"fixed\"}' | boxoffice price simulate --level 1 --policy - sale.jsonl")]
-    Simulate(SimulateArgs),
 }
 
 /// Arguments of the commands about one event.
@@ -57,40 +46,16 @@ pub struct HistoryArgs {
     level: Option<u16>,
 }
 
-/// Arguments of `price simulate`.
-#[derive(Args)]
-pub struct SimulateArgs {
-    /// A file with the policy to simulate, as JSON for the API; `-` = standard input.
-    #[arg(long)]
-    policy: PathBuf,
-    /// The index of the price level.
-    #[arg(long, default_value_t = 0)]
-    level: u16,
-    /// The initial price, in minor units. Default: the recorded one.
-    #[arg(long)]
-    price: Option<u64>,
-    /// How to print the result.
-    #[arg(short, long, value_enum, default_value_t = Output::Table)]
-    output: Output,
-    /// A file written by `boxoffice price record` or `boxoffice bench book --record`.
-    file: PathBuf,
-}
-
 /// Runs a command.
 ///
 /// # Errors
-/// When the cluster refuses or cannot be reached, or a file cannot be read.
+/// When the cluster refuses or cannot be reached.
 pub fn run(command: PriceCommand) -> anyhow::Result<ExitCode> {
-    if let PriceCommand::Simulate(args) = command {
-        return simulate::run(&args);
-    }
     crate::runtime(1)?.block_on(async {
         match command {
             PriceCommand::Show(args) => show(&args).await,
             PriceCommand::History(args) => history(&args).await,
             PriceCommand::Verify(args) => verify(&args).await,
-            PriceCommand::Record(args) => write_record(&args).await,
-            PriceCommand::Simulate(_) => Ok(ExitCode::SUCCESS),
         }
     })
 }
@@ -163,10 +128,4 @@ async fn verify(args: &EventArgs) -> anyhow::Result<ExitCode> {
         }
     }
     Ok(if wrong.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(exit::VIOLATION) })
-}
-
-async fn write_record(args: &EventArgs) -> anyhow::Result<ExitCode> {
-    let record = record(&args.client()?, &args.event).await?;
-    print!("{}", record.text());
-    Ok(ExitCode::SUCCESS)
 }

@@ -2,5 +2,6 @@
 
 pub mod fuzz;
 pub(crate) mod planted;
+#[cfg(test)]
 pub mod season;
 pub mod sim;

@@ -1,13 +1,9 @@
-//! Sells and archives events in one event group and one user group, in simulated time and without Raft. `bench archive` uses it to fill
-//! ledgers with years of sales, and tests use it for realistic events.
+//! Sells events in one event group, in simulated time and without Raft, for unit tests that need realistic orders.
 
 use std::ops::RangeInclusive;
-use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
-use boxoffice_cluster_config::limits::PLAN_CHUNK_BYTES;
-use boxoffice_ledger::accounts::{AccountLedger, Mail};
-use boxoffice_ledger::command::{AccountCommand, ArchiveCommand, ArchiveFile, Choice, HoldBounds, SaleAction, SaleTerms, SeatCommand};
+use boxoffice_ledger::command::{Choice, HoldBounds, SaleAction, SaleTerms, SeatCommand};
 use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, Request, RequestId, Slot, UserId};
 use boxoffice_ledger::machine::Machine;
 use boxoffice_ledger::model::plan::{Level, LevelIndex, Plan, Point, Row, Seat, SeatIndex, SeatKind, Section, encode_plan};
@@ -16,7 +12,6 @@ use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::time::{Millis, Timestamp};
 
-use crate::archive::files::pack;
 use crate::service::catalog::venues::chunks;
 
 const PLAN: PlanHash = PlanHash([1; 32]);
@@ -26,27 +21,15 @@ const SECTION_ROWS: u32 = 50;
 
 pub struct Season {
     pub seats: SeatLedger,
-    pub accounts: AccountLedger,
     at: Timestamp,
     random: blake3::OutputReader,
 }
 
-/// An event that was archived.
-pub struct Archived {
-    pub event: EventId,
-    pub file: ArchiveFile,
-    pub content: Vec<u8>,
-    /// The size of the file on disk.
-    pub file_bytes: usize,
-    /// How long the group applied the command.
-    pub applied_in: Duration,
-}
-
 impl Season {
-    /// Empty ledgers, with the plan of a hall that has at least this many seats.
+    /// An empty ledger, with the plan of a hall that has at least this many seats.
     pub fn new(seats: u32) -> anyhow::Result<Self> {
         let (at, random) = (Timestamp(1_790_000_000_000_000), blake3::Hasher::new().finalize_xof());
-        let mut season = Self { seats: SeatLedger::default(), accounts: AccountLedger::default(), at, random };
+        let mut season = Self { seats: SeatLedger::default(), at, random };
         for chunk in chunks(PLAN, &encode_plan(&hall(seats))) {
             season.apply(&SeatCommand::PlanChunk(chunk))?;
         }
@@ -69,36 +52,9 @@ impl Season {
         for size in sizes.cycle().take(orders as usize) {
             let buyer = self.draw() % u128::from(buyers);
             self.buy(event, UserId::new(1, Slot::new(buyer as u16), buyer), (sold..sold + size).map(SeatIndex).collect())?;
-            self.deliver()?;
             sold += size;
         }
         Ok(event)
-    }
-
-    /// Archives an event, as a node does once every replica has the file.
-    pub fn archive(&mut self, event: EventId) -> anyhow::Result<Archived> {
-        let sale = self.seats.event(event).context("the event is not in memory")?;
-        let encoded = self.seats.archive_codec().encode(sale).map_err(anyhow::Error::msg)?;
-        let (id, packed) = pack(event.slot(), &encoded.content)?;
-        let file = ArchiveFile { id, bytes: encoded.content.len().try_into()?, digest: encoded.file_digest };
-        let applied_in = self.apply(&SeatCommand::Archive(ArchiveCommand::Archive { event, file, digest: encoded.digest, fences: 0 }))?;
-        Ok(Archived { event, file, content: encoded.content, file_bytes: packed.len(), applied_in })
-    }
-
-    /// Brings an event back. Returns how long the group applied the slowest piece.
-    pub fn recall(&mut self, archived: &Archived) -> anyhow::Result<Duration> {
-        let mut slowest = Duration::ZERO;
-        for (offset, bytes) in (0..).step_by(PLAN_CHUNK_BYTES).zip(archived.content.chunks(PLAN_CHUNK_BYTES)) {
-            let piece = ArchiveCommand::Recall { event: archived.event, file: archived.file.id, offset, bytes: bytes.to_vec() };
-            slowest = slowest.max(self.apply(&SeatCommand::Archive(piece))?);
-        }
-        Ok(slowest)
-    }
-
-    /// Lets time pass, in which ended holds are forgotten.
-    pub fn wait(&mut self, time: Millis) {
-        self.at = self.at.plus(time);
-        self.seats.apply(self.at, &SeatCommand::Pulse, &mut Vec::new());
     }
 
     fn buy(&mut self, event: EventId, user: UserId, seats: Vec<SeatIndex>) -> anyhow::Result<()> {
@@ -114,28 +70,14 @@ impl Season {
             SeatCommand::Confirm { event, order, attempt, authorized, reference, card: Some(self.draw() as u64) },
             SeatCommand::Captured { event, order, attempt },
         ];
-        commands.iter().try_for_each(|command| self.apply(command).map(drop))
+        commands.iter().try_for_each(|command| self.apply(command))
     }
 
-    /// Does the work of the outbox worker and the e-mail worker.
-    fn deliver(&mut self) -> anyhow::Result<()> {
-        for target in self.seats.outbox_targets() {
-            let (numbers, records): (Vec<u64>, Vec<_>) =
-                self.seats.outbox_records(target, usize::MAX).into_iter().map(|(number, record)| (number, record.clone())).unzip();
-            self.accounts.apply(self.at, &AccountCommand::Deliver { records }, &mut Vec::new());
-            self.apply(&SeatCommand::OutboxAck { acks: numbers.last().map(|last| (target, *last)).into_iter().collect() })?;
-        }
-        let numbers = self.accounts.notices().waiting(Mail::Transactional).map(|queued| queued.number).collect();
-        self.accounts.apply(self.at, &AccountCommand::Mailed { numbers }, &mut Vec::new());
-        Ok(())
-    }
-
-    fn apply(&mut self, command: &SeatCommand) -> anyhow::Result<Duration> {
+    fn apply(&mut self, command: &SeatCommand) -> anyhow::Result<()> {
         self.at = self.at.plus(Millis(1));
-        let begun = Instant::now();
         match self.seats.apply(self.at, command, &mut Vec::new()).outcome {
             SeatOutcome::Rejected(rejection) => bail!("the ledger refused a command: {rejection:?}"),
-            _ => Ok(begun.elapsed()),
+            _ => Ok(()),
         }
     }
 

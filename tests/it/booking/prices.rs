@@ -3,9 +3,11 @@
 use std::process::Command;
 
 use boxoffice_ledger::command::Role;
+use boxoffice_tests::cluster::Cluster;
 use boxoffice_tests::http::{Client, Reply, TIMEOUT};
 use boxoffice_tests::shop::{self, Terms};
 use boxoffice_tests::{binary, check};
+use jiff::{Timestamp, ToSpan};
 use serde_json::{Value, json};
 
 use crate::shared::{buyer, cluster, coordinator, own_cluster};
@@ -169,19 +171,33 @@ async fn a_policy_can_change_only_within_its_bounds() {
     assert_eq!((&preview["sold"], &preview["policy"]["type"]), (&json!(6), &json!("demand")));
 }
 
-/// A benchmark sale with demand pricing: every price is within its bounds and can be recomputed from its recorded inputs, and a replay in a
+/// Sells this many seats, a third of an event whose price follows demand. Returns the event once every node has a price change.
+async fn sell_at_demand_prices(cluster: &Cluster, seats: u32) -> String {
+    let now = Timestamp::now();
+    let curve = json!([{"at": format!("{now:.0}"), "sold_bps": 0}, {"at": format!("{:.0}", now + 1.minute()), "sold_bps": 10_000}]);
+    let policy = json!({"type": "demand", "curve": curve, "floor": 500, "ceiling": 2000, "step_max": 50, "interval_s": 1});
+    let terms = Terms { more: json!({"pricing": [policy]}), ..Terms::free(3 * seats).priced(1000) };
+    let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &terms).await;
+    for seat in 0..seats {
+        shop::buy(&cluster.client(u64::from(seat % 3 + 1), Role::Customer), &event, seat).await;
+    }
+
+    let history = format!("/event/{event}/price/history");
+    for node in 1..=3 {
+        let client = cluster.anonymous_client(node);
+        shop::eventually("a price change", TIMEOUT, async || client.get(&history).await.body["data"].get(0).cloned()).await;
+    }
+    event
+}
+
+/// A sale with demand pricing: every price is within its bounds and can be recomputed from its recorded inputs, and a replay in a
 /// new process gives the same digest.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "campaign"]
 async fn a_sale_with_demand_pricing_can_be_verified_and_replayed() {
     let cluster = own_cluster();
     let config = |node: u64| cluster.config(node).display().to_string();
-    let sale = ["bench", "book", "--seats", "90", "--clients", "8", "--mode", "open", "--rate", "30", "--pricing", "demand"];
-    let (text, content) = run(&[&sale[..], &["-o", "json", "--config", &config(1)]].concat());
-    let sold: Value = serde_json::from_str(&text).unwrap_or_else(|error| panic!("{error}: {text}"));
-    // On a slow machine, some holds expire and their seats stay unsold. The sold seats must still match the acknowledged sales.
-    assert!(content && sold["violations"] == json!([]) && sold["sold"].as_u64() > Some(0), "{sold}");
-    let event = sold["event"].as_str().expect("the event that was sold").to_owned();
+    let event = sell_at_demand_prices(&cluster, 30).await;
     // Verified at every node, from the history alone.
     let mut histories = Vec::new();
     for node in 1..=3 {
@@ -211,7 +227,7 @@ async fn a_sale_with_demand_pricing_can_be_verified_and_replayed() {
         let (text, content) =
             run(&[&["replay", "--group", &group, "--compare", "--endpoint", &cluster.url(node), "--token", &token], &files[..]].concat());
         let replayed: Value = serde_json::from_str(&text).unwrap_or_else(|error| panic!("{error}: {text}"));
-        assert!(content && replayed["compared"]["same"] == true && replayed["holds"]["sold"] == sold["sold"], "{replayed}");
+        assert!(content && replayed["compared"]["same"] == true && replayed["holds"]["sold"] == 30, "{replayed}");
     }
     // This check recomputes every price in the history.
     let (text, content) = run(&[&["check", "ledger"], &files[..]].concat());

@@ -12,14 +12,11 @@ use crate::shared::cluster;
 #[test]
 fn all_seats_are_sold_and_checked() {
     let _permit = permit(Load::Heavy);
-    let record = binary::scratch().join(format!("sale-{}.jsonl", std::process::id()));
-    for (mode, pricing) in [("closed", "fixed"), ("open", "demand")] {
+    for mode in ["closed", "open"] {
         let output = Command::new(binary::boxoffice())
             .args(["bench", "book", "--seats", "300", "--clients", "8", "--rate", "300", "--output", "json"])
-            .args(["--mode", mode, "--pricing", pricing, "--config"])
+            .args(["--mode", mode, "--config"])
             .arg(cluster().config(1))
-            .arg("--record")
-            .arg(&record)
             .output()
             .expect("the command runs");
         assert!(output.status.success(), "{}\n{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
@@ -28,19 +25,6 @@ fn all_seats_are_sold_and_checked() {
         assert!(run["refused"].as_u64() > Some(10), "{run}");
         assert!(run["server_cpu_seconds_per_10000_sold"].as_f64() > Some(0.0), "{run}");
         assert!(run["log_bytes_per_sold"].as_f64() > Some(100.0), "{run}");
-    }
-    // Simulates another policy on the recorded sale: a fixed price.
-    let policy = record.with_extension("policy");
-    std::fs::write(&policy, "{\"type\":\"fixed\"}").expect("the policy is written");
-    let output = Command::new(binary::boxoffice())
-        .args(["price", "simulate", "--price", "1000", "-o", "json", "--policy"])
-        .args([&policy, &record])
-        .output()
-        .expect("the command runs");
-    let simulated: Value = serde_json::from_slice(&output.stdout).expect("one JSON object");
-    assert_eq!((&simulated["sold"], &simulated["revenue"]), (&300.into(), &300_000.into()), "{simulated}");
-    for file in [policy, record] {
-        std::fs::remove_file(file).expect("it was there");
     }
 }
 
@@ -129,17 +113,6 @@ fn benchmarks_warn_once_in_a_build_that_is_not_optimised() {
         assert_eq!(warnings(args), usize::from(cfg!(debug_assertions)), "{args:?}");
     }
     assert_eq!(warnings(&["version"]), 0);
-}
-
-#[test]
-#[ignore = "campaign"]
-fn the_costs_of_past_events_are_measured() {
-    let _permit = permit(Load::Heavy);
-    let words = ["bench", "archive", "--tickets", "1000", "--orders", "20", "--output", "json", "--config"];
-    let output = Command::new(binary::boxoffice()).args(words).arg(cluster().config(1)).output().expect("the command runs");
-    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-    let figures: Value = serde_json::from_slice(&output.stdout).expect("one JSON object");
-    assert!(figures["file_loads"] == 1.0 && figures["file_megabytes"].as_f64() > Some(0.0), "{figures}");
 }
 
 #[test]

@@ -6,7 +6,7 @@ use super::snapshot::same;
 /// The commands that need no running cluster, and those that cannot use an access token: a node joins with a join token, and the load
 /// generators sign one for each buyer.
 const WITHOUT_CONNECTION: &str = "dev,serve,sandbox-provider,token,secret,config,openapi,context,completions,man,exit-codes,version,\
-    check stripe,cluster init,cluster cert,backup list,backup verify,backup restore,user admin-link,price simulate,cluster join,bench,rush";
+    check stripe,cluster init,cluster cert,backup list,backup verify,backup restore,user admin-link,cluster join,bench,rush";
 
 /// The names in the list of commands.
 fn commands(help: &str) -> Vec<String> {
