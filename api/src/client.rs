@@ -1,4 +1,4 @@
-//! A typed client of this API, for the command line and for tests. The load generator has a lighter one.
+//! A typed client of this API, for the command line, the demo and the set-up of benchmarks. Their load uses lighter connections.
 //!
 //! All tries of a write carry the same idempotency key, so retries are safe even if the outcome of a try is unknown. Each try goes to the
 //! next endpoint.
@@ -12,7 +12,7 @@ mod queue;
 mod stream;
 mod types;
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use bytes::Bytes;
 use reqwest::{Method, StatusCode};
@@ -27,10 +27,10 @@ pub use queue::{
 pub use stream::Events;
 pub use types::{Event, Hold, List, Money, Order, Paid, Sale, Seat, SeatMap, Session, Ticket, User, WaitlistEntry};
 
-/// Most tries of one call, over all endpoints.
+/// Tries of one call, over all endpoints. [`Client::with_retries`] allows more.
 const TRIES: usize = 8;
 
-/// Pause between two tries.
+/// The default pause between two tries.
 const PAUSE: Duration = Duration::from_millis(250);
 
 /// Longest wait for one response.
@@ -42,6 +42,9 @@ pub struct Client {
     http: reqwest::Client,
     endpoints: Vec<String>,
     token: Option<String>,
+    /// How long a call is retried, even after [`TRIES`] tries.
+    retry_for: Duration,
+    pause: Duration,
 }
 
 /// An error of a call.
@@ -132,12 +135,17 @@ impl Client {
         let http = if endpoints.iter().any(|url| url.starts_with("https://")) { http } else { http.tls_certs_only([]) };
         let http = http.build().map_err(|error| ClientError::Unavailable(error.to_string()))?;
         let endpoints = endpoints.into_iter().map(|url| url.trim_end_matches('/').to_owned()).collect();
-        Ok(Self { http, endpoints, token })
+        Ok(Self { http, endpoints, token, retry_for: Duration::ZERO, pause: PAUSE })
     }
 
     /// The same client with this access token.
     pub fn with_token(&self, token: &str) -> Self {
         Self { token: Some(token.to_owned()), ..self.clone() }
+    }
+
+    /// The same client, which retries a call for at least this long, with this pause between two tries.
+    pub fn with_retries(self, retry_for: Duration, pause: Duration) -> Self {
+        Self { retry_for, pause, ..self }
     }
 
     /// Whether the first endpoint reports that it is ready. Tries once.
@@ -251,9 +259,13 @@ impl Client {
     async fn send(&self, method: Method, path: &str, body: Option<(&str, Vec<u8>)>, key: Option<&str>) -> Result<Received, ClientError> {
         let mut last = ClientError::Unavailable("no endpoint responded".into());
         let mut unknown = false;
-        for number in 0..TRIES {
+        let begun = Instant::now();
+        for number in 0.. {
+            if number >= TRIES && begun.elapsed() >= self.retry_for {
+                break;
+            }
             if number > 0 {
-                tokio::time::sleep(PAUSE).await;
+                tokio::time::sleep(self.pause).await;
             }
             let endpoint = &self.endpoints[number % self.endpoints.len()];
             let mut request = self.http.request(method.clone(), format!("{endpoint}{path}"));

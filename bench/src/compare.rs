@@ -7,6 +7,7 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
+use boxoffice_api::client::Client;
 use boxoffice_api::server::bare_handler::{self, FixedResponse};
 use boxoffice_ledger::command::Role;
 use bytes::Bytes;
@@ -19,7 +20,6 @@ use tokio::task::LocalSet;
 
 use super::Output;
 use super::booking::report::{Cost, cpu_us_of_threads};
-use super::http::client::Client;
 use super::http::connection::Connection;
 use super::setup::Cluster;
 
@@ -95,7 +95,7 @@ impl Bench {
         let threads = cluster.config.threads.for_cores(boxoffice_node::process::scheduling::cores()).http;
         let node = cluster.endpoints.first().context("the configuration has no member")?.clone();
         Ok(Self {
-            operator: cluster.clients(Role::Operator)?.remove(0),
+            operator: cluster.client(Role::Operator)?,
             clients: args.clients,
             generator: Builder::new_current_thread().enable_all().build()?,
             bare_runtime: Builder::new_multi_thread().worker_threads(threads).thread_name(BARE).enable_all().build()?,
@@ -124,7 +124,7 @@ impl Bench {
         let address = listener.local_addr()?.to_string();
         let serving = self.bare_runtime.spawn(async move { bare_handler::serve(TcpListener::from_std(listener)?, response).await });
         let (mut node, mut bare) = (Side::default(), Side::default());
-        let operator = std::slice::from_mut(&mut self.operator);
+        let operator = std::slice::from_ref(&self.operator);
         for round in 0..self.rounds {
             for is_node in [round % 2 == 0, round % 2 != 0] {
                 if is_node {

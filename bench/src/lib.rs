@@ -167,9 +167,10 @@ fn book(args: &BookArgs) -> anyhow::Result<ExitCode> {
 
 fn run_once(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &BookArgs, clients: usize) -> anyhow::Result<Run> {
     let run = new_id::entropy() as u64;
-    let (mut coordinator, mut nodes) = (cluster.clients(Role::Coordinator)?.remove(0), cluster.clients(Role::Operator)?);
+    let coordinator = cluster.client(Role::Coordinator)?;
+    let nodes = cluster.clients(Role::Operator)?;
     let rate = (args.mode == Loop::Open).then_some(args.rate);
-    let event = runtime.block_on(setup::put_on_sale(&mut coordinator, args.seats, 0))?;
+    let event = runtime.block_on(setup::put_on_sale(&coordinator, args.seats, 0))?;
     let workload = Workload {
         endpoints: cluster.endpoints.clone(),
         event: event.clone(),
@@ -182,13 +183,13 @@ fn run_once(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &BookArg
         threads: args.threads,
         run,
     };
-    let (group, mut holder) = runtime.block_on(cluster.holder_of(&event))?;
-    let before = runtime.block_on(Cost::read(&mut nodes))?;
+    let (group, holder) = runtime.block_on(cluster.holder_of(&event))?;
+    let before = runtime.block_on(Cost::read(&nodes))?;
     let own_before = booking::report::own_cpu_us()?;
     let tally = booking::load::run(&workload, &Arc::default())?;
-    runtime.block_on(booking::report::wait_for_deliveries(&mut holder, group))?;
+    runtime.block_on(booking::report::wait_for_deliveries(&holder, group))?;
     let own_cpu_us = booking::report::own_cpu_us()?.saturating_sub(own_before);
-    let cost = runtime.block_on(Cost::read(&mut nodes))?.since(before);
-    let violations = runtime.block_on(booking::verify::check(&mut nodes, &event, args.seats as usize, &tally))?;
+    let cost = runtime.block_on(Cost::read(&nodes))?.since(before);
+    let violations = runtime.block_on(booking::verify::check(&nodes, &event, args.seats as usize, &tally))?;
     Ok(Run { event, clients, rate, tally, cost, own_cpu_us, violations })
 }

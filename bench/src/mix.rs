@@ -28,7 +28,6 @@ use strum::IntoStaticStr;
 use tokio::task::LocalSet;
 
 use super::booking::load::{self, Arrivals, Progress, Tally, Workload};
-use super::http::client::Client;
 use super::http::connection::Connection;
 use super::setup::{self, Cluster};
 use super::{EXIT_VIOLATION, Output};
@@ -148,8 +147,8 @@ pub fn run(args: &MixArgs) -> anyhow::Result<ExitCode> {
 /// Creates the event and the workload of one part.
 fn prepare(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &MixArgs, rate: Option<f64>) -> anyhow::Result<(Workload, String)> {
     let run = new_id::entropy() as u64;
-    let mut staff = Client::new(cluster.endpoints[0].clone(), cluster.buyer(Role::Coordinator)?.token, run);
-    let event = runtime.block_on(setup::put_on_sale(&mut staff, args.seats, 0))?;
+    let staff = cluster.client(Role::Coordinator)?;
+    let event = runtime.block_on(setup::put_on_sale(&staff, args.seats, 0))?;
     let workload = Workload {
         endpoints: cluster.endpoints.clone(),
         event: event.clone(),

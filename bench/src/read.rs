@@ -5,9 +5,7 @@ use clap::Args;
 use serde_json::json;
 
 use super::compare::{Bench, CompareArgs};
-use super::http::client::Client;
 use super::setup;
-use boxoffice_node::new_id;
 
 /// Arguments.
 #[derive(Args, Debug)]
@@ -22,11 +20,11 @@ pub struct ReadArgs {
 /// Runs the benchmark and prints the result.
 pub fn run(args: &ReadArgs) -> anyhow::Result<()> {
     let mut bench = Bench::open(&args.compare)?;
-    let mut staff = Client::new(bench.node.clone(), bench.cluster.buyer(Role::Coordinator)?.token, new_id::entropy() as u64);
-    let event = bench.generator.block_on(setup::put_on_sale(&mut staff, args.seats, 1_000))?;
+    let staff = bench.cluster.client(Role::Coordinator)?;
+    let event = bench.generator.block_on(setup::put_on_sale(&staff, args.seats, 1_000))?;
     // Some seats are held, so that the map is not all zeros.
     for first in (0..args.seats).step_by(97).take(50) {
-        bench.generator.block_on(staff.post(&format!("/event/{event}/hold"), &json!({"seats": [first]})))?;
+        bench.generator.block_on(staff.post(&format!("/event/{event}/hold"), &json!({"seats": [first]}), &setup::new_key()))?;
     }
     bench.compare("event", &format!("/event/{event}"))?;
     bench.compare("seat map", &format!("/event/{event}/seat"))

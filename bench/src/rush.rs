@@ -34,7 +34,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
-use boxoffice_api::client::Client as Api;
+use boxoffice_api::client::Client;
 use boxoffice_ledger::command::Role;
 use clap::Args;
 use tokio::task::{LocalSet, spawn_local};
@@ -42,8 +42,7 @@ use tokio::time::sleep;
 
 use super::Output;
 use super::booking::report::own_cpu_us;
-use super::http::client::Client;
-use super::setup::Cluster;
+use super::setup::{self, Cluster};
 use boxoffice_node::new_id;
 use crowd::Crowd;
 use examination::{SaleObservations, examine};
@@ -141,9 +140,10 @@ pub fn run(args: &RushArgs, config: &Path, own: Option<Arc<dyn Machines>>) -> an
 async fn perform(args: &RushArgs, cluster: &Rc<Cluster>, machines: Option<Arc<dyn Machines>>) -> anyhow::Result<Outcome> {
     let (cpu_before, run) = (own_cpu_us()?, new_id::entropy() as u64);
     let timeline = Timeline::new(Screen::new(args.seats));
-    let mut staff = Client::new(cluster.endpoints[0].clone(), cluster.buyer(Role::Coordinator)?.token, run);
+    let token = cluster.buyer(Role::Coordinator)?.token;
+    let staff = setup::client(&cluster.endpoints[0], Some(token.clone()))?;
     let urls = cluster.endpoints.iter().map(|endpoint| format!("http://{endpoint}")).collect();
-    let api = Api::new(urls, Some(staff.token().to_owned()))?;
+    let api = Client::new(urls, Some(token))?;
     let nodes = Nodes::new(cluster)?;
     spawn_local(Rc::clone(&nodes).run());
 
@@ -152,10 +152,10 @@ async fn perform(args: &RushArgs, cluster: &Rc<Cluster>, machines: Option<Arc<dy
     let sale = Sale { people: args.people, early: args.people - late, seats: args.seats, speed: args.speed, kills };
     let connections = args.connections.unwrap_or((args.people / 100).clamp(1_000, 3_000).into()) as usize;
     timeline.mark("some people join another queue, to measure how fast that is");
-    let rate = preparation::rehearse(cluster, &mut staff, &sale, connections).await?;
-    let event = preparation::put_on_sale(&mut staff, &sale).await?;
+    let rate = preparation::rehearse(cluster, &staff, &sale, connections).await?;
+    let event = preparation::put_on_sale(&staff, &sale).await?;
     let before = nodes.settled().await;
-    let promised = preparation::open_queue(&mut staff, event, &sale, rate).await?;
+    let promised = preparation::open_queue(&staff, event, &sale, rate).await?;
 
     let crowd = Rc::new(Crowd::new(cluster, event, sale.people, sale.speed, run));
     let observer = Observer::new(&api);
@@ -193,7 +193,7 @@ async fn perform(args: &RushArgs, cluster: &Rc<Cluster>, machines: Option<Arc<dy
 }
 
 /// Waits for the draw, and lets the others join as soon as the list of those who came early is closed.
-async fn wait_for_draw(crowd: &Rc<Crowd>, api: &Api, late: Range<u32>, connections: usize) -> anyhow::Result<Draw> {
+async fn wait_for_draw(crowd: &Rc<Crowd>, api: &Client, late: Range<u32>, connections: usize) -> anyhow::Result<Draw> {
     let since = Instant::now();
     while matches!(crowd.situation.borrow().queue.as_str(), "" | "joining") {
         ensure!(since.elapsed() < DRAW_MAX, "the join list was not closed");

@@ -8,6 +8,7 @@ use anyhow::{Context, bail};
 use boxoffice_api::auth::Tokens;
 use boxoffice_api::auth::pass::Passes;
 use boxoffice_api::backend::Caller;
+use boxoffice_api::client::Client;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::command::Role;
@@ -15,13 +16,15 @@ use boxoffice_ledger::ids::{EventId, UserId};
 use serde_json::json;
 
 use super::booking::load::Buyer;
-use super::http::client::Client;
 use super::seating_plan;
 use boxoffice_node::new_id;
 use boxoffice_node::process::secret;
 
 /// The validity of the run's tokens.
 const TOKEN_TTL: Duration = Duration::from_secs(24 * 3600);
+/// How long a call is retried, and the pause between two tries.
+const RETRY_FOR: Duration = Duration::from_secs(30);
+const RETRY_PAUSE: Duration = Duration::from_millis(50);
 
 /// The addresses of a cluster, and the key to sign tokens for any account.
 pub struct Cluster {
@@ -58,10 +61,15 @@ impl Cluster {
         self.token(user, role).map(|token| Buyer { user: user.to_string(), token })
     }
 
+    /// A client of the first node, for a new account with this role.
+    pub fn client(&self, role: Role) -> anyhow::Result<Client> {
+        client(&self.endpoints[0], Some(self.buyer(role)?.token))
+    }
+
     /// A client of each node, all for one new account with this role.
     pub fn clients(&self, role: Role) -> anyhow::Result<Vec<Client>> {
         let token = self.buyer(role)?.token;
-        Ok(self.endpoints.iter().map(|node| Client::new(node.clone(), token.clone(), new_id::entropy() as u64)).collect())
+        self.endpoints.iter().map(|node| client(node, Some(token.clone()))).collect()
     }
 
     /// The group of an event, and an operator's client of a node that holds it. Only such a node has metrics about the event.
@@ -70,7 +78,7 @@ impl Cluster {
     /// When no endpoint holds the group, or a node does not respond.
     pub async fn holder_of(&self, event: &str) -> anyhow::Result<(GroupId, Client)> {
         let group = self.config.groups.of_event_slot(EventId::parse(event)?.slot().number());
-        for mut node in self.clients(Role::Operator)? {
+        for node in self.clients(Role::Operator)? {
             if node.get("/status").await?["groups"].as_array().into_iter().flatten().any(|known| known["group"] == group.0) {
                 return Ok((group, node));
             }
@@ -84,28 +92,36 @@ impl Cluster {
     }
 }
 
+/// A client of the server at `host:port`. Its retries outlast an election or an overload.
+pub fn client(address: &str, token: Option<String>) -> anyhow::Result<Client> {
+    Ok(Client::new(vec![format!("http://{address}")], token)?.with_retries(RETRY_FOR, RETRY_PAUSE))
+}
+
+/// A new idempotency key.
+pub fn new_key() -> String {
+    format!("bench-{:032x}", new_id::entropy())
+}
+
 /// Creates a venue with this number of seats and an event there that is on sale. Returns the event's id.
-pub async fn put_on_sale(client: &mut Client, seats: u32, price: u64) -> anyhow::Result<String> {
+pub async fn put_on_sale(client: &Client, seats: u32, price: u64) -> anyhow::Result<String> {
     put_on_sale_with(client, seats, price, serde_json::Value::Null).await
 }
 
 /// Like [`put_on_sale`], with further fields of the event.
-pub async fn put_on_sale_with(client: &mut Client, seats: u32, price: u64, more: serde_json::Value) -> anyhow::Result<String> {
+pub async fn put_on_sale_with(client: &Client, seats: u32, price: u64, more: serde_json::Value) -> anyhow::Result<String> {
     let venue = build_venue(client, seats).await?;
     create_event(client, &venue, seats, price, more).await
 }
 
 /// Creates a venue with a plan of this number of seats. Returns its id.
-pub async fn build_venue(client: &mut Client, seats: u32) -> anyhow::Result<String> {
-    let venue = json!({"name": "Bench hall", "city": "Testville", "country": "DE", "time_zone": "Europe/Berlin"});
-    let venue = client.post("/venue", &venue).await?;
-    let venue = venue["id"].as_str().context("the venue has no id")?;
-    client.post(&format!("/venue/{venue}/plan"), &seating_plan::plan(seats)).await?;
-    Ok(venue.to_owned())
+pub async fn build_venue(client: &Client, seats: u32) -> anyhow::Result<String> {
+    let venue = client.create_venue("Bench hall", "Testville", "DE", "Europe/Berlin", &new_key()).await?;
+    client.post(&format!("/venue/{venue}/plan"), &seating_plan::plan(seats), &new_key()).await?;
+    Ok(venue)
 }
 
 /// Creates an event that is on sale, in a venue from [`build_venue`]. `more` has further fields. Returns the event's id.
-pub async fn create_event(client: &mut Client, venue: &str, seats: u32, price: u64, more: serde_json::Value) -> anyhow::Result<String> {
+pub async fn create_event(client: &Client, venue: &str, seats: u32, price: u64, more: serde_json::Value) -> anyhow::Result<String> {
     let mut event = json!({
         "name": format!("Bench, {seats} seats"),
         "category": "bench",
@@ -119,7 +135,7 @@ pub async fn create_event(client: &mut Client, venue: &str, seats: u32, price: u
     for (name, value) in more.as_object().into_iter().flatten() {
         event[name] = value.clone();
     }
-    let event = client.post("/event", &event).await?;
+    let event = client.post("/event", &event, &new_key()).await?;
     Ok(event["id"].as_str().context("the event has no id")?.to_owned())
 }
 

@@ -1,4 +1,5 @@
 //! A small HTTP client for tests, with JSON bodies. It distinguishes requests that may have been executed from those that were not.
+//! Unlike the typed client of `api`, it returns the status and headers of every response, and can send malformed requests.
 //!
 //! Like any client that follows the documentation, it repeats a request with the same key when the response asks for it. So a slow machine
 //! or an election does not fail a test. Functions that start with `try_`, and [`Client::send_once`], send a request only once.
@@ -94,9 +95,8 @@ impl Client {
     }
 
     fn with_roots(base: &str, root: Option<reqwest::Certificate>) -> Self {
-        boxoffice_tls::install();
         let http =
-            reqwest::Client::builder().timeout(RESPONSE_MAX).no_proxy().tls_certs_only(root).build().expect("the client can be built");
+            boxoffice_api::client::http().timeout(RESPONSE_MAX).no_proxy().tls_certs_only(root).build().expect("the client can be built");
         Self { http, base: base.trim_end_matches('/').to_owned(), token: None, forwarded_for: None }
     }
 

@@ -15,6 +15,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::ensure;
+use boxoffice_api::client::Client;
 use boxoffice_ledger::command::Role;
 use boxoffice_node::new_id;
 use clap::Args;
@@ -25,7 +26,6 @@ use super::load::{self, Arrivals, Progress, Workload};
 use super::verify;
 use crate::Output;
 use crate::compare::median;
-use crate::http::client::Client;
 use crate::seating_plan::SEATS_MAX;
 use crate::setup::{self, Cluster};
 
@@ -99,7 +99,7 @@ pub fn run(args: &OverloadArgs) -> anyhow::Result<()> {
     boxoffice_node::process::scheduling::favour_throughput();
     let cluster = Cluster::open(&args.config, &[])?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-    let mut bench = Bench { args, nodes: cluster.clients(Role::Operator)?, cluster, runtime };
+    let bench = Bench { args, nodes: cluster.clients(Role::Operator)?, cluster, runtime };
     let mut rounds = Vec::new();
     for _ in 0..args.rounds {
         let round = bench.round()?;
@@ -117,7 +117,7 @@ pub fn run(args: &OverloadArgs) -> anyhow::Result<()> {
 }
 
 impl Bench<'_> {
-    fn round(&mut self) -> anyhow::Result<Round> {
+    fn round(&self) -> anyhow::Result<Round> {
         let clients = self.args.clients;
         let best = self.sell(clients, Arrivals::Closed)?;
         let rate = best.accepted_per_second.max(1.0);
@@ -129,12 +129,12 @@ impl Bench<'_> {
         Ok(Round { best, twice, best_again, half, refusal_p50_ms })
     }
 
-    fn sell(&mut self, clients: u16, arrivals: Arrivals) -> anyhow::Result<Measured> {
+    fn sell(&self, clients: u16, arrivals: Arrivals) -> anyhow::Result<Measured> {
         let Self { args, cluster, runtime, nodes } = self;
         let (warm_up, length) = (Duration::from_secs(args.warm_up.into()), Duration::from_secs(args.seconds.into()));
         let workload = Workload {
             endpoints: cluster.endpoints.clone(),
-            event: runtime.block_on(setup::put_on_sale(&mut nodes[0], args.seats, 0))?,
+            event: runtime.block_on(setup::put_on_sale(&nodes[0], args.seats, 0))?,
             seats: args.seats,
             buyers: Arc::new((0..clients).map(|_| cluster.buyer(Role::Customer)).collect::<anyhow::Result<_>>()?),
             payment_method: "pm_test_ok".into(),
@@ -163,10 +163,10 @@ impl Bench<'_> {
     }
 
     /// The sum of all nodes' histograms of refusals.
-    fn refusals(&mut self) -> anyhow::Result<Buckets> {
+    fn refusals(&self) -> anyhow::Result<Buckets> {
         let mut text = Vec::new();
-        for node in &mut self.nodes {
-            text.extend(self.runtime.block_on(node.bytes("/metrics"))?);
+        for node in &self.nodes {
+            text.extend(self.runtime.block_on(node.get_bytes("/metrics"))?);
         }
         Ok(buckets(&String::from_utf8_lossy(&text)))
     }

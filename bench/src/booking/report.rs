@@ -4,12 +4,12 @@ use std::fmt::Write;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
+use boxoffice_api::client::Client;
 use boxoffice_cluster_config::ids::GroupId;
 use hdrhistogram::Histogram;
 use serde_json::{Value, json};
 
 use super::load::Tally;
-use crate::http::client::Client;
 
 /// How long the outboxes may take to deliver all tickets after a sale.
 const DELIVERY_TIMEOUT: Duration = Duration::from_secs(120);
@@ -28,7 +28,7 @@ pub struct Cost {
 
 impl Cost {
     /// Reads the nodes' counters. The clients need an operator's token.
-    pub async fn read(nodes: &mut [Client]) -> anyhow::Result<Self> {
+    pub async fn read(nodes: &[Client]) -> anyhow::Result<Self> {
         let mut cost = Self::default();
         for node in nodes {
             let status = node.get("/status").await?;
@@ -52,11 +52,11 @@ impl Cost {
 
 /// Waits until the outbox of a group is empty. Deliveries belong to the cost of a sale, even if they take place after it.
 /// `operator` is a client of a holder of the group.
-pub async fn wait_for_deliveries(operator: &mut Client, group: GroupId) -> anyhow::Result<()> {
+pub async fn wait_for_deliveries(operator: &Client, group: GroupId) -> anyhow::Result<()> {
     let since = Instant::now();
     let metric = format!("boxoffice_outbox_waiting_records{{group=\"{}\"}}", group.0);
     let waits = |line: &str| line.starts_with(&metric) && !line.ends_with(" 0.0");
-    while String::from_utf8_lossy(&operator.bytes("/metrics").await?).lines().any(waits) {
+    while String::from_utf8_lossy(&operator.get_bytes("/metrics").await?).lines().any(waits) {
         ensure!(since.elapsed() < DELIVERY_TIMEOUT, "the outbox is not empty after {} s", DELIVERY_TIMEOUT.as_secs());
         tokio::time::sleep(POLL_INTERVAL).await;
     }

@@ -4,16 +4,16 @@ use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
+use boxoffice_api::client::Client;
 use serde_json::Value;
 
 use super::load::Tally;
-use crate::http::client::Client;
 
 /// How long a node may take to catch up with the acknowledged sales.
 const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// All differences, as text.
-pub async fn check(nodes: &mut [Client], event: &str, seats: usize, tally: &Tally) -> anyhow::Result<Vec<String>> {
+pub async fn check(nodes: &[Client], event: &str, seats: usize, tally: &Tally) -> anyhow::Result<Vec<String>> {
     let mut violations = Vec::new();
     let mut sold = BTreeSet::new();
     for sale in &tally.sales {
@@ -22,7 +22,7 @@ pub async fn check(nodes: &mut [Client], event: &str, seats: usize, tally: &Tall
         }
     }
     let unknown: BTreeSet<u32> = tally.unknown.iter().copied().collect();
-    for (node, client) in nodes.iter_mut().enumerate() {
+    for (node, client) in nodes.iter().enumerate() {
         let since = Instant::now();
         let found = loop {
             let map = client.get(&format!("/event/{event}/seat")).await?;

@@ -1,6 +1,5 @@
-//! The clients of the load generator.
+//! The connections of the load generator. Runs are prepared and checked with the typed client of `api`.
 
-pub mod client;
 pub mod connection;
 pub mod sender;
 pub mod socket;

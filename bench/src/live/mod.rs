@@ -20,6 +20,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail};
+use boxoffice_api::client::Client;
 use boxoffice_ledger::command::Role;
 use clap::Args;
 use hdrhistogram::Histogram;
@@ -31,7 +32,6 @@ use tokio::task::LocalSet;
 use super::Output;
 use super::booking::load::{self, Arrivals, Progress, Tally, Workload};
 use super::booking::verify;
-use super::http::client::Client;
 use super::http::socket::Socket;
 use super::setup::{self, Cluster};
 use boxoffice_node::new_id;
@@ -134,11 +134,9 @@ pub fn run(args: &LiveArgs) -> anyhow::Result<bool> {
 
 fn measure(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &LiveArgs) -> anyhow::Result<Run> {
     let run = new_id::entropy() as u64;
-    let client =
-        |endpoint: &String, role: Role| -> anyhow::Result<Client> { Ok(Client::new(endpoint.clone(), cluster.buyer(role)?.token, run)) };
-    let mut staff = client(&cluster.endpoints[0], Role::Coordinator)?;
-    let mut nodes = cluster.endpoints.iter().map(|endpoint| client(endpoint, Role::Operator)).collect::<anyhow::Result<Vec<_>>>()?;
-    let event = runtime.block_on(setup::put_on_sale(&mut staff, args.seats, 0))?;
+    let staff = cluster.client(Role::Coordinator)?;
+    let nodes = cluster.clients(Role::Operator)?;
+    let event = runtime.block_on(setup::put_on_sale(&staff, args.seats, 0))?;
     let workload = Workload {
         endpoints: cluster.endpoints.clone(),
         event: event.clone(),
@@ -151,7 +149,7 @@ fn measure(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &LiveArgs
         threads: 1,
         run,
     };
-    let before = runtime.block_on(memory(&mut nodes[0]))?;
+    let before = runtime.block_on(memory(&nodes[0]))?;
     let (ending, end) = signal::channel(None);
     let readers = Arc::new(Readers {
         address: cluster.endpoints[0].clone(),
@@ -171,12 +169,12 @@ fn measure(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &LiveArgs
         })
         .collect();
     wait_ready(&readers, args.sockets as usize)?;
-    let memory_per_socket = runtime.block_on(memory(&mut nodes[0]))?.saturating_sub(before) / u64::from(args.sockets);
+    let memory_per_socket = runtime.block_on(memory(&nodes[0]))?.saturating_sub(before) / u64::from(args.sockets);
 
     let progress = Arc::new(Progress::default());
     let sale_began = readers.began.elapsed().saturating_sub(progress.elapsed());
     let tally = load::run(&workload, &progress)?;
-    let mut violations = runtime.block_on(verify::check(&mut nodes, &event, args.seats as usize, &tally))?;
+    let mut violations = runtime.block_on(verify::check(&nodes, &event, args.seats as usize, &tally))?;
     violations.extend(tally.wrong.iter().map(|(what, count)| format!("{what}: {count} times")));
     let map = runtime.block_on(nodes[0].get(&format!("/event/{event}/seat?consistency=linearizable")))?;
     ending.send_replace(Some(Arc::new(verify::states(&map, args.seats as usize)?)));
@@ -194,7 +192,7 @@ fn measure(cluster: &Cluster, runtime: &tokio::runtime::Runtime, args: &LiveArgs
     Ok(Run { sockets: args.sockets, tally, parts, delays, memory_per_socket, lost, violations })
 }
 
-async fn memory(node: &mut Client) -> anyhow::Result<u64> {
+async fn memory(node: &Client) -> anyhow::Result<u64> {
     node.get("/status").await?["memory_bytes"].as_u64().context("/status has no memory_bytes")
 }
 

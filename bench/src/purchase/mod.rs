@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
+use boxoffice_api::client::Client;
 use boxoffice_ledger::command::Role;
 use boxoffice_node::new_id;
 use boxoffice_node::process::secret;
@@ -17,7 +18,6 @@ use serde_json::{Value, json};
 use tokio::time::{sleep, sleep_until};
 
 use crate::Output;
-use crate::http::client::Client;
 use crate::mail_server::{Behaviour, MailServer};
 use crate::provider::Sandbox;
 use crate::scale::work::Sample;
@@ -111,13 +111,19 @@ pub(crate) fn run(args: &PurchaseArgs, start: Start) -> anyhow::Result<bool> {
 
 async fn measure(args: &PurchaseArgs, config: &Path, mail: &MailServer) -> anyhow::Result<Value> {
     let cluster = Cluster::open(config, &[])?;
-    let (mut staff, mut nodes) = (cluster.clients(Role::Coordinator)?.remove(0), cluster.clients(Role::Operator)?);
+    let (staff, nodes) = (cluster.client(Role::Coordinator)?, cluster.clients(Role::Operator)?);
     let (sandbox, key) = (Sandbox::of(&cluster.config.payment)?, cluster.config.payment.key_file.clone().unwrap_or_default());
-    let mut provider = Client::new(sandbox.address.clone(), secret::read_text(&key)?, 0);
-    let event = setup::put_on_sale_with(&mut staff, 2 * args.orders + 100, PRICE, json!({"per_user_limit": 2})).await?;
+    let provider = setup::client(&sandbox.address, Some(secret::read_text(&key)?))?;
+    let event = setup::put_on_sale_with(&staff, 2 * args.orders + 100, PRICE, json!({"per_user_limit": 2})).await?;
     let sale = &Sale { nodes: cluster.endpoints.clone(), event, sandbox };
-    provider.post("/sandbox/faults", &json!({"stripe_limits": args.stripe_limits, "lost_webhook": u8::from(args.lose_webhooks)})).await?;
-    let (before, calls_before, begun) = (Sample::take(&mut nodes).await?, provider.get("/sandbox/counts").await?, Instant::now());
+    provider
+        .post(
+            "/sandbox/faults",
+            &json!({"stripe_limits": args.stripe_limits, "lost_webhook": u8::from(args.lose_webhooks)}),
+            &setup::new_key(),
+        )
+        .await?;
+    let (before, calls_before, begun) = (Sample::take(&nodes).await?, provider.get("/sandbox/counts").await?, Instant::now());
 
     let is_among = |buyer: u32, percent: u32| buyer * percent % 100 < percent;
     let card = |buyer| (if is_among(buyer / 2, args.tout_percent) { 0 } else { buyer + 1 }, is_among(buyer, args.bank_percent));
@@ -135,10 +141,10 @@ async fn measure(args: &PurchaseArgs, config: &Path, mail: &MailServer) -> anyho
         }
     }
     let arrivals = arrivals(mail, orders.len()).await;
-    let cents = settle(&mut provider, &sale.event, orders.len() as u64 * 2 * PRICE).await?;
+    let cents = settle(&provider, &sale.event, orders.len() as u64 * 2 * PRICE).await?;
     // A node may have been killed on purpose.
-    let (after, calls, took) = (Sample::take(&mut nodes).await.ok(), provider.get("/sandbox/counts").await?, begun.elapsed());
-    provider.post("/sandbox/faults", &json!({})).await?;
+    let (after, calls, took) = (Sample::take(&nodes).await.ok(), provider.get("/sandbox/counts").await?, begun.elapsed());
+    provider.post("/sandbox/faults", &json!({}), &setup::new_key()).await?;
 
     let delays: Vec<_> = orders.iter().filter_map(|(buyer, _, sold_at)| Some(*arrivals.get(&sale.email(*buyer))? - *sold_at)).collect();
     let beyond = |bank| orders.iter().filter(|order| card(order.0) == (0, bank)).count().saturating_sub(ORDERS_PER_CARD) as u64;
@@ -161,16 +167,16 @@ async fn measure(args: &PurchaseArgs, config: &Path, mail: &MailServer) -> anyho
         "violations": violations,
     });
     if args.codes > 0 {
-        report["codes_per_second"] = mail_codes(args.codes, sale, &mut staff, mail).await?.into();
+        report["codes_per_second"] = mail_codes(args.codes, sale, &staff, mail).await?.into();
     }
     Ok(report)
 }
 
 /// Opens a queue, and returns how many of its codes arrive per second.
-async fn mail_codes(count: u32, sale: &Sale, staff: &mut Client, mail: &MailServer) -> anyhow::Result<f64> {
+async fn mail_codes(count: u32, sale: &Sale, staff: &Client, mail: &MailServer) -> anyhow::Result<f64> {
     let queue = &format!("/event/{}/queue", setup::put_on_sale(staff, 100, PRICE).await?);
     let terms = json!({"closes_at": jiff::Timestamp::now() + Duration::from_secs(86_400), "active_max": 100, "rate_max": 100});
-    staff.post(&format!("{queue}/create"), &terms).await?;
+    staff.post(&format!("{queue}/create"), &terms, &setup::new_key()).await?;
     let ask = |buyer| async move { Browser::new(sale, buyer).post(&format!("{queue}/pass"), &json!({"email": sale.email(buyer)})).await };
     let begun = Instant::now();
     stream::iter(0..count).map(ask).buffer_unordered(64).try_collect::<Vec<_>>().await?;
@@ -188,10 +194,10 @@ async fn arrivals(mail: &MailServer, count: usize) -> BTreeMap<String, Instant> 
 }
 
 /// Waits until the provider has captured exactly these cents for the event, and reserves nothing. Returns the difference that remains.
-async fn settle(provider: &mut Client, event: &str, expected: u64) -> anyhow::Result<u64> {
+async fn settle(provider: &Client, event: &str, expected: u64) -> anyhow::Result<u64> {
     let mut last = (u64::MAX, Instant::now());
     loop {
-        let ledger = provider.bytes("/sandbox/ledger").await?;
+        let ledger = provider.get_bytes("/sandbox/ledger").await?;
         let lines: Vec<Value> = serde_json::Deserializer::from_slice(&ledger).into_iter().collect::<Result<_, _>>()?;
         let sum = |name: &str| lines.iter().filter(|line| line["event"] == event).filter_map(|line| line[name].as_u64()).sum::<u64>();
         let difference = sum("captured").abs_diff(expected) + sum("reserved");

@@ -5,14 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
-use boxoffice_api::client::Client as Api;
+use boxoffice_api::client::Client;
 use boxoffice_cluster_config::groups::GroupCounts;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_cluster_config::payment::Payment;
 use boxoffice_ledger::ids::{EventId, OrderId, TicketId, UserId};
 use boxoffice_ledger::model::merkle::TILE;
 use boxoffice_ledger::model::queue::unpack;
-use boxoffice_node::new_id;
 use boxoffice_node::process::secret;
 use serde::Deserialize;
 use serde_json::Value;
@@ -22,7 +21,6 @@ use super::check::queue::{Entry, JoinList};
 use super::check::sale::{Digests, Ticket};
 use super::observer::hexadecimal;
 use crate::booking::verify;
-use crate::http::client::Client;
 use crate::setup;
 
 /// How long the nodes may take to reach a common index, and the payment provider to settle.
@@ -33,17 +31,17 @@ const POLL_INTERVAL: Duration = Duration::from_millis(200);
 ///
 /// # Errors
 /// When a part cannot be read.
-pub async fn read_list(nodes: &mut [Client], event: EventId, count: u64, list: &mut JoinList<'_>) -> anyhow::Result<()> {
+pub async fn read_list(nodes: &[Client], event: EventId, count: u64, list: &mut JoinList<'_>) -> anyhow::Result<()> {
     for tile in 0..count.div_ceil(TILE) {
         let place = tile as usize % nodes.len();
-        let bytes = nodes[place].bytes(&format!("/event/{event}/queue/tile/{tile}?consistency=linearizable")).await?;
+        let bytes = nodes[place].get_bytes(&format!("/event/{event}/queue/tile/{tile}?consistency=linearizable")).await?;
         list.take(&unpack(&bytes).with_context(|| format!("part {tile} of the join list is damaged"))?);
     }
     Ok(())
 }
 
 /// All items of a list.
-async fn pages(client: &Api, path: &str, mut each: impl FnMut(&Value) -> anyhow::Result<()>) -> anyhow::Result<()> {
+async fn pages(client: &Client, path: &str, mut each: impl FnMut(&Value) -> anyhow::Result<()>) -> anyhow::Result<()> {
     let mut cursor = String::new();
     loop {
         let page = client.get(&format!("{path}?consistency=linearizable&limit=100{cursor}")).await?;
@@ -58,7 +56,7 @@ async fn pages(client: &Api, path: &str, mut each: impl FnMut(&Value) -> anyhow:
 }
 
 /// Everyone who entered, in order.
-pub async fn entries(staff: &Api, event: EventId) -> anyhow::Result<Vec<Entry>> {
+pub async fn entries(staff: &Client, event: EventId) -> anyhow::Result<Vec<Entry>> {
     let mut entries = Vec::new();
     let read = |item: &Value| {
         entries.push(Entry {
@@ -75,7 +73,7 @@ pub async fn entries(staff: &Api, event: EventId) -> anyhow::Result<Vec<Entry>> 
 }
 
 /// All valid tickets.
-pub async fn tickets(staff: &Api, event: EventId) -> anyhow::Result<Vec<Ticket>> {
+pub async fn tickets(staff: &Client, event: EventId) -> anyhow::Result<Vec<Ticket>> {
     let mut tickets = Vec::new();
     let read = |item: &Value| {
         let id: TicketId = item["id"].as_str().context("no id")?.parse()?;
@@ -92,9 +90,9 @@ pub async fn tickets(staff: &Api, event: EventId) -> anyhow::Result<Vec<Ticket>>
 }
 
 /// The sold seats that each node shows.
-pub async fn maps(nodes: &mut [Client], event: EventId, seats: u32) -> anyhow::Result<Vec<(String, BTreeSet<u32>)>> {
+pub async fn maps(nodes: &[Client], event: EventId, seats: u32) -> anyhow::Result<Vec<(String, BTreeSet<u32>)>> {
     let mut maps = Vec::new();
-    for (number, node) in nodes.iter_mut().enumerate() {
+    for (number, node) in nodes.iter().enumerate() {
         let map = node.get(&format!("/event/{event}/seat?consistency=linearizable")).await?;
         let states = verify::states(&map, seats as usize)?;
         let sold = (0..).zip(states).filter(|(_, state)| *state == 2).map(|(seat, _)| seat).collect();
@@ -125,15 +123,15 @@ impl Books {
         let (Some(url), Some(key_file)) = (&payment.base_url, &payment.key_file) else { return Ok(None) };
         // Only the sandbox provider runs without TLS.
         let Ok(address) = setup::host_and_port(url) else { return Ok(None) };
-        Ok(Some(Self(Client::new(address, secret::read_text(key_file)?, new_id::entropy() as u64))))
+        Ok(Some(Self(setup::client(&address, Some(secret::read_text(key_file)?))?)))
     }
 
     /// The money that was taken for the orders of an event, including what is reserved.
     ///
     /// # Errors
     /// When the provider does not respond as documented.
-    pub async fn paid(&mut self, event: EventId) -> anyhow::Result<BTreeMap<OrderId, u64>> {
-        let (lines, event) = (self.0.bytes("/sandbox/ledger").await?, event.to_string());
+    pub async fn paid(&self, event: EventId) -> anyhow::Result<BTreeMap<OrderId, u64>> {
+        let (lines, event) = (self.0.get_bytes("/sandbox/ledger").await?, event.to_string());
         let mut paid = BTreeMap::<OrderId, u64>::new();
         for line in lines.split(|byte| *byte == b'\n').filter(|line| !line.is_empty()) {
             let intent: Intent = serde_json::from_slice(line).context("cannot read the provider's ledger")?;
@@ -148,8 +146,8 @@ impl Books {
 }
 
 /// The digests of all configured groups, and what could not be compared, with the reasons.
-pub async fn digests(nodes: &[Api], counts: GroupCounts) -> (Vec<Digests>, Vec<String>) {
-    let (mut all, mut missing, mut holders) = (Vec::new(), Vec::new(), BTreeMap::<u32, Vec<&Api>>::new());
+pub async fn digests(nodes: &[Client], counts: GroupCounts) -> (Vec<Digests>, Vec<String>) {
+    let (mut all, mut missing, mut holders) = (Vec::new(), Vec::new(), BTreeMap::<u32, Vec<&Client>>::new());
     for node in nodes {
         match node.status().await {
             Ok(status) => status.groups.iter().for_each(|group| holders.entry(group.group).or_default().push(node)),
@@ -166,7 +164,7 @@ pub async fn digests(nodes: &[Api], counts: GroupCounts) -> (Vec<Digests>, Vec<S
 }
 
 /// The digests of a group at the newest index that all its holders have. It includes everything that any of them had applied before.
-async fn common_digest(nodes: &[&Api], group: u32) -> anyhow::Result<Digests> {
+async fn common_digest(nodes: &[&Client], group: u32) -> anyhow::Result<Digests> {
     ensure!(!nodes.is_empty(), "no holder responds");
     let (since, mut least) = (Instant::now(), None);
     loop {

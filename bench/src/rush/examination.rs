@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use anyhow::Context;
-use boxoffice_api::client::Client as Api;
+use boxoffice_api::client::Client;
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::OrderId;
 use boxoffice_ledger::model::merkle::Hash;
@@ -17,8 +17,6 @@ use super::observer::{Nodes, Usage};
 use super::people::Draw;
 use super::preparation::{LIMIT, PRICE, Sale};
 use super::tally::Kind;
-use crate::http::client::Client;
-use boxoffice_node::new_id;
 
 /// What was noted during the sale, apart from what people were told.
 pub struct SaleObservations {
@@ -35,17 +33,14 @@ pub struct SaleObservations {
 ///
 /// # Errors
 /// When a response is missing, or not as documented.
-pub async fn examine(crowd: &Crowd, sale: &Sale, api: &Api, nodes: &Nodes, course: &SaleObservations) -> anyhow::Result<Vec<Check>> {
+pub async fn examine(crowd: &Crowd, sale: &Sale, api: &Client, nodes: &Nodes, course: &SaleObservations) -> anyhow::Result<Vec<Check>> {
     let (event, SaleObservations { draw, promised, joining, seen }) = (crowd.event, course);
-    let mut clients = Vec::new();
-    for endpoint in &crowd.cluster.endpoints {
-        clients.push(Client::new(endpoint.clone(), crowd.cluster.buyer(Role::Operator)?.token, new_id::entropy() as u64));
-    }
+    let clients = crowd.cluster.clients(Role::Operator)?;
     let queue = api.get(&format!("/event/{event}/queue?consistency=linearizable")).await?;
     let count = queue["count"].as_u64().context("the queue has no count")?;
     let root = queue["root"].as_str().and_then(|text| text.parse::<Hash>().ok()).context("the queue has no root")?;
     let mut list = JoinList::new(&crowd.people, draw.early, count);
-    evidence::read_list(&mut clients, event, count, &mut list).await?;
+    evidence::read_list(&clients, event, count, &mut list).await?;
     let mut checks = Vec::from(list.finish(draw, *promised, root));
 
     let (entries, visits) = (evidence::entries(api, event).await?, crowd.visits.take());
@@ -53,16 +48,16 @@ pub async fn examine(crowd: &Crowd, sale: &Sale, api: &Api, nodes: &Nodes, cours
     checks.push(threshold(&crowd.people, &entries, &visits, seen));
     checks.push(order_of_arrival(&crowd.arrivals.take()));
 
-    let mut books = Books::open(&crowd.cluster.config.payment)?;
+    let books = Books::open(&crowd.cluster.config.payment)?;
     let read = async || {
-        let paid = match &mut books {
+        let paid = match &books {
             Some(books) => Some(books.paid(event).await?),
             None => None,
         };
         anyhow::Ok((evidence::tickets(api, event).await?, paid))
     };
     let (tickets, paid) = evidence::retry_until_equal(read, is_settled).await?;
-    let maps = evidence::maps(&mut clients, event, sale.seats).await?;
+    let maps = evidence::maps(&clients, event, sale.seats).await?;
     checks.push(seats(&crowd.purchases.take(), &tickets, &maps));
     checks.push(match paid {
         Some(paid) => payments(&paid, &tickets, PRICE),

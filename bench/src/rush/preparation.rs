@@ -4,13 +4,13 @@ use std::rc::Rc;
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
+use boxoffice_api::client::Client;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::merkle::Hash;
 use serde_json::{Value, json};
 
 use super::crowd::{self, Crowd};
 use super::tally::Kind;
-use crate::http::client::Client;
 use crate::setup::{self, Cluster};
 
 /// The price of a seat, in cents.
@@ -72,7 +72,7 @@ impl Sale {
 }
 
 /// Lets people join the queue of another event for a moment. Returns how many joined per second.
-pub async fn rehearse(cluster: &Rc<Cluster>, staff: &mut Client, sale: &Sale, connections: usize) -> anyhow::Result<f64> {
+pub async fn rehearse(cluster: &Rc<Cluster>, staff: &Client, sale: &Sale, connections: usize) -> anyhow::Result<f64> {
     let length = Duration::from_secs((sale.people / 1_000_000).clamp(REHEARSAL_S.0, REHEARSAL_S.1).into());
     let sale = Sale { seats: 1, people: sale.people.min(REHEARSAL_PEOPLE), ..*sale };
     let event = put_on_sale(staff, &sale).await?;
@@ -84,7 +84,7 @@ pub async fn rehearse(cluster: &Rc<Cluster>, staff: &mut Client, sale: &Sale, co
 }
 
 /// Puts an event on sale that costs money.
-pub async fn put_on_sale(staff: &mut Client, sale: &Sale) -> anyhow::Result<EventId> {
+pub async fn put_on_sale(staff: &Client, sale: &Sale) -> anyhow::Result<EventId> {
     let (real, least) = HOLD_S;
     let more = json!({"hold_ttl_s": (real / sale.speed).max(least) as u64, "per_user_limit": LIMIT});
     let event = setup::put_on_sale_with(staff, sale.seats, PRICE, more).await?;
@@ -92,8 +92,8 @@ pub async fn put_on_sale(staff: &mut Client, sale: &Sale) -> anyhow::Result<Even
 }
 
 /// Gives an event a queue. Returns the commitment to the secret of its draw.
-pub async fn open_queue(staff: &mut Client, event: EventId, sale: &Sale, rate: f64) -> anyhow::Result<Hash> {
-    let queue = staff.post(&format!("/event/{event}/queue/create"), &sale.terms(rate)).await?;
+pub async fn open_queue(staff: &Client, event: EventId, sale: &Sale, rate: f64) -> anyhow::Result<Hash> {
+    let queue = staff.post(&format!("/event/{event}/queue/create"), &sale.terms(rate), &setup::new_key()).await?;
     queue["commitment"].as_str().and_then(|text| text.parse::<Hash>().ok()).context("the queue has no commitment")
 }
 

@@ -1,18 +1,17 @@
 //! The sale that every cluster gets: one event in each event group, buyers with sessions, and requests that go to all nodes in turn.
 
-use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, bail, ensure};
+use boxoffice_api::client::Client;
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::EventId;
-use futures::future::try_join_all;
+use futures::{StreamExt, TryStreamExt, stream};
 use serde_json::{Value, json};
 use tokio::time::sleep;
 
 use super::work::{Sample, Work};
-use crate::http::client::Client;
 use crate::setup::{self, Cluster};
 
 const TICKETS_PER_ORDER: u32 = 4;
@@ -33,57 +32,61 @@ pub struct Sale {
     events: Vec<String>,
     /// The access token of each buyer.
     buyers: Vec<String>,
-    /// Each of the concurrent clients has a connection to every node.
-    clients: Vec<Vec<Client>>,
+    /// The number of concurrent requests.
+    clients: usize,
+    /// A client of each node, without a token.
+    nodes: Vec<Client>,
     operators: Vec<Client>,
 }
 
 impl Sale {
     /// Creates the events and the buyers' accounts.
     pub async fn prepare(cluster: &Cluster, orders: u32, clients: usize) -> anyhow::Result<Self> {
-        let mut operators = cluster.clients(Role::Operator)?;
-        wait("all nodes to be active", async || is_settled(&mut operators).await).await?;
+        let operators = cluster.clients(Role::Operator)?;
+        wait("all nodes to be active", async || is_settled(&operators).await).await?;
         let events = create_events(cluster, orders).await?;
-        let mut clients = (0..clients).map(|_| cluster.clients(Role::Customer)).collect::<anyhow::Result<Vec<_>>>()?;
-        let open_account = async |nodes: &mut [Client], number: usize| {
+        let nodes = cluster.endpoints.iter().map(|node| setup::client(node, None)).collect::<anyhow::Result<Vec<_>>>()?;
+        let open_account = async |number: usize| {
             let body = json!({"email": format!("buyer{number}@example.com")});
-            let session = at(nodes, number, "").post("/user/guest", &body).await?;
+            let session = nodes[number % nodes.len()].post("/user/guest", &body, &setup::new_key()).await?;
             Ok(session["access_token"].as_str().context("a guest has no token")?.to_owned())
         };
-        let buyers = share_out(&mut clients, BUYERS, open_account).await?;
-        Ok(Self { orders, events, buyers, clients, operators })
+        let buyers = share_out(clients, BUYERS, open_account).await?;
+        Ok(Self { orders, events, buyers, clients, nodes, operators })
     }
 
     /// Books all orders, waits for their delivery and their e-mails, and checks that the buyers have all tickets.
     pub async fn run(self) -> anyhow::Result<Work> {
-        let Self { orders, events, buyers, mut clients, mut operators } = self;
+        let Self { orders, events, buyers, clients, nodes, operators } = self;
+        let at = |turn: usize, token: &str| nodes[turn % nodes.len()].with_token(token);
         sleep(REST).await;
-        let idle = Sample::take(&mut operators).await?;
+        let idle = Sample::take(&operators).await?;
         sleep(IDLE).await;
-        let before = Sample::take(&mut operators).await?;
-        let book = async |nodes: &mut [Client], number: usize| {
+        let before = Sample::take(&operators).await?;
+        let book = async |number: usize| {
             let (turn, best) = (number / events.len(), json!({"best": {"quantity": TICKETS_PER_ORDER}}));
             let (path, buyer) = (format!("/event/{}/hold", events[number % events.len()]), &buyers[turn % BUYERS]);
-            let hold = at(nodes, turn, buyer).post(&path, &best).await?;
+            let hold = at(turn, buyer).post(&path, &best, &setup::new_key()).await?;
             let path = format!("{path}/{}/pay", hold["id"].as_str().context("a hold has no id")?);
-            at(nodes, turn + 1, buyer).post(&path, &json!({})).await.map(drop)
+            at(turn + 1, buyer).post(&path, &json!({}), &setup::new_key()).await?;
+            Ok(())
         };
         let begun = Instant::now();
-        share_out(&mut clients, orders as usize, book).await?;
-        wait("all tickets to be delivered", async || Ok(Sample::take(&mut operators).await?.is_delivered())).await?;
+        share_out(clients, orders as usize, book).await?;
+        wait("all tickets to be delivered", async || Ok(Sample::take(&operators).await?.is_delivered())).await?;
         let took = begun.elapsed();
-        wait_for_emails(&mut operators).await?;
+        wait_for_emails(&operators).await?;
         sleep(CATCH_UP).await;
-        let after = Sample::take(&mut operators).await?;
-        let count = async |nodes: &mut [Client], number: usize| count_tickets(at(nodes, number, &buyers[number])).await;
-        let (found, tickets) = (share_out(&mut clients, BUYERS, count).await?.iter().sum::<usize>(), orders * TICKETS_PER_ORDER);
+        let after = Sample::take(&operators).await?;
+        let count = async |number: usize| count_tickets(&at(number, &buyers[number])).await;
+        let (found, tickets) = (share_out(clients, BUYERS, count).await?.iter().sum::<usize>(), orders * TICKETS_PER_ORDER);
         ensure!(found == tickets as usize, "the buyers have {found} tickets instead of {tickets}");
         Work::between(&idle, &before, &after, tickets, took)
     }
 }
 
 /// E-mails lag behind the sale. Without them, a cluster that sells faster would seem to need less CPU time. Only a standstill times out.
-async fn wait_for_emails(operators: &mut [Client]) -> anyhow::Result<()> {
+async fn wait_for_emails(operators: &[Client]) -> anyhow::Result<()> {
     loop {
         let unsent = Sample::take(operators).await?.unsent_emails();
         if unsent == 0.0 {
@@ -95,7 +98,7 @@ async fn wait_for_emails(operators: &mut [Client]) -> anyhow::Result<()> {
 }
 
 /// Whether all nodes are active members, at the newest feature level.
-async fn is_settled(operators: &mut [Client]) -> anyhow::Result<bool> {
+async fn is_settled(operators: &[Client]) -> anyhow::Result<bool> {
     let nodes = operators.len();
     for operator in operators {
         let (status, members) = (operator.get("/status").await?, operator.get("/cluster/member").await?);
@@ -109,12 +112,12 @@ async fn is_settled(operators: &mut [Client]) -> anyhow::Result<bool> {
 
 /// One event in each event group. Further events in the same group stay unsold.
 async fn create_events(cluster: &Cluster, orders: u32) -> anyhow::Result<Vec<String>> {
-    let (mut coordinator, counts) = (cluster.clients(Role::Coordinator)?.remove(0), cluster.config.groups);
+    let (coordinator, counts) = (cluster.client(Role::Coordinator)?, cluster.config.groups);
     // Some seats at the ends of rows stay free.
     let seats = orders * TICKETS_PER_ORDER / counts.events * 5 / 4 + 100;
-    let (venue, mut events) = (setup::build_venue(&mut coordinator, seats).await?, BTreeMap::new());
+    let (venue, mut events) = (setup::build_venue(&coordinator, seats).await?, BTreeMap::new());
     for _ in 0..EVENTS_MAX {
-        let event = setup::create_event(&mut coordinator, &venue, seats, 0, Value::Null).await?;
+        let event = setup::create_event(&coordinator, &venue, seats, 0, Value::Null).await?;
         events.entry(counts.of_event_slot(EventId::parse(&event)?.slot().number())).or_insert(event);
         if events.len() == counts.events as usize {
             return Ok(events.into_values().collect());
@@ -123,7 +126,7 @@ async fn create_events(cluster: &Cluster, orders: u32) -> anyhow::Result<Vec<Str
     bail!("events were created in only {} groups", events.len())
 }
 
-async fn count_tickets(buyer: &mut Client) -> anyhow::Result<usize> {
+async fn count_tickets(buyer: &Client) -> anyhow::Result<usize> {
     let (mut found, mut path) = (BTreeSet::new(), "/user/ticket?limit=100".to_owned());
     loop {
         let page = buyer.get(&path).await?;
@@ -133,28 +136,9 @@ async fn count_tickets(buyer: &mut Client) -> anyhow::Result<usize> {
     }
 }
 
-/// The connection to the node whose turn it is, with this token.
-fn at<'a>(nodes: &'a mut [Client], turn: usize, token: &str) -> &'a mut Client {
-    let node = &mut nodes[turn % nodes.len()];
-    node.set_token(token);
-    node
-}
-
-/// Runs the jobs `0..count`. Each client takes the next one when it is free. The results are in no particular order.
-async fn share_out<T>(
-    clients: &mut [Vec<Client>],
-    count: usize,
-    job: impl AsyncFn(&mut [Client], usize) -> anyhow::Result<T>,
-) -> anyhow::Result<Vec<T>> {
-    let (next, job) = (&Cell::new(0), &job);
-    let work = clients.iter_mut().map(|nodes| async move {
-        let mut results = Vec::new();
-        while next.get() < count {
-            results.push(job(nodes, next.replace(next.get() + 1)).await?);
-        }
-        anyhow::Ok(results)
-    });
-    Ok(try_join_all(work).await?.into_iter().flatten().collect())
+/// Runs the jobs `0..count`, `clients` of them at a time. The results are in no particular order.
+async fn share_out<T>(clients: usize, count: usize, job: impl AsyncFn(usize) -> anyhow::Result<T>) -> anyhow::Result<Vec<T>> {
+    stream::iter(0..count).map(|number| job(number)).buffer_unordered(clients).try_collect().await
 }
 
 async fn wait(what: &str, mut is_done: impl AsyncFnMut() -> anyhow::Result<bool>) -> anyhow::Result<()> {

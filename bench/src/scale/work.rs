@@ -5,9 +5,8 @@ use std::fmt::Write;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
+use boxoffice_api::client::Client;
 use boxoffice_cluster_config::groups::CATALOG;
-
-use crate::http::client::Client;
 
 /// The nodes of a shard. A run in which fewer have applied the entries of a group is invalid.
 pub const COPIES: u16 = 3;
@@ -22,10 +21,10 @@ pub struct Sample {
 
 impl Sample {
     /// Reads the metrics of each node.
-    pub async fn take(operators: &mut [Client]) -> anyhow::Result<Self> {
-        let (at, mut nodes) = (Instant::now(), Vec::new());
+    pub async fn take(operators: &[Client]) -> anyhow::Result<Self> {
+        let (at, nodes) = (Instant::now(), Vec::new());
         for operator in operators {
-            nodes.push(Metrics::parse(&String::from_utf8_lossy(&operator.bytes("/metrics").await?))?);
+            nodes.push(Metrics::parse(&String::from_utf8_lossy(&operator.get_bytes("/metrics").await?))?);
         }
         Ok(Self { at, nodes })
     }

@@ -28,7 +28,6 @@ use fastrand::Rng;
 use hdrhistogram::Histogram;
 use serde_json::json;
 
-use super::http::client::Client;
 use super::setup::{self, Cluster};
 use boxoffice_node::local_day;
 use boxoffice_node::local_time;
@@ -283,11 +282,11 @@ fn freshness(config: &Path, args: &SearchArgs) -> anyhow::Result<Times> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     runtime.block_on(async {
         let run = new_id::entropy() as u64;
-        let staff = cluster.buyer(Role::Coordinator)?.token;
-        let mut first = Client::new(cluster.endpoints[0].clone(), staff.clone(), run);
-        let mut other = Client::new(cluster.endpoints[cluster.endpoints.len() - 1].clone(), staff, run);
+        let nodes = cluster.clients(Role::Coordinator)?;
+        let first = &nodes[0];
+        let other = &nodes[nodes.len() - 1];
         eprintln!("publishing {} events ...", args.publish);
-        let event = setup::put_on_sale(&mut first, 10, 0).await?;
+        let event = setup::put_on_sale(first, 10, 0).await?;
         let event = first.get(&format!("/event/{event}")).await?;
         let mut times = Times::new(3)?;
         for number in 0..args.publish {
@@ -295,7 +294,7 @@ fn freshness(config: &Path, args: &SearchArgs) -> anyhow::Result<Times> {
             let body = json!({
                 "name": word, "venue": event["venue"], "starts_at": "2031-01-01T19:00:00Z", "currency": "EUR", "prices": [0],
             });
-            first.post("/event", &body).await?;
+            first.post("/event", &body, &setup::new_key()).await?;
             let since = Instant::now();
             while other.get(&format!("/event/search/{word}")).await?["data"].as_array().is_none_or(Vec::is_empty) {
                 if since.elapsed() > TIMEOUT {
