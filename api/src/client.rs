@@ -74,35 +74,6 @@ pub enum ClientError {
     Response(String),
 }
 
-/// The input for a new event.
-#[derive(Clone, Debug)]
-pub struct EventOrder {
-    pub name: String,
-    pub description: String,
-    /// Such as "sport".
-    pub category: String,
-    /// Id of the venue.
-    pub venue: String,
-    /// Ids of the performers.
-    pub performers: Vec<String>,
-    /// Start of the event, in microseconds since the Unix epoch.
-    pub starts_at_us: u64,
-    /// ISO 4217 code.
-    pub currency: String,
-    /// One price for each level of the plan, in minor units.
-    pub prices: Vec<u64>,
-    /// Most tickets per account; 0 = no limit.
-    pub per_user_limit: u32,
-    pub draft: bool,
-}
-
-#[derive(Clone, Debug)]
-pub struct CreatedEvent {
-    pub id: String,
-    /// Whether its seats can already be held.
-    pub on_sale: bool,
-}
-
 /// The seating plan of a venue.
 #[derive(Clone, Debug)]
 pub struct VenuePlan {
@@ -230,25 +201,6 @@ impl Client {
     pub async fn order_plan(&self, venue: &str, shape: &str, name: &str, capacity: u32, key: &str) -> Result<VenuePlan, ClientError> {
         let order = json!({shape: {"name": name, "capacity": capacity}});
         self.upload_plan(venue, order.to_string().into_bytes(), None, key).await
-    }
-
-    /// Creates an event.
-    pub async fn create_event(&self, event: &EventOrder, key: &str) -> Result<CreatedEvent, ClientError> {
-        let moment = |us: u64| i64::try_from(us).ok().and_then(|us| jiff::Timestamp::from_microsecond(us).ok()).map(|at| at.to_string());
-        let body = json!({
-            "name": event.name,
-            "description": event.description,
-            "category": event.category,
-            "venue": event.venue,
-            "performers": event.performers,
-            "starts_at": moment(event.starts_at_us),
-            "currency": event.currency,
-            "prices": event.prices,
-            "per_user_limit": event.per_user_limit,
-            "draft": event.draft,
-        });
-        let response = self.post("/event", &body, key).await?;
-        Ok(CreatedEvent { id: id_of(&response)?, on_sale: response["sale"]["state"] == "on_sale" })
     }
 
     async fn call(&self, method: Method, path: &str, body: Option<Vec<u8>>, key: Option<&str>) -> Result<Value, ClientError> {

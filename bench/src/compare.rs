@@ -55,7 +55,7 @@ pub struct CompareArgs {
 pub struct Bench {
     pub cluster: Cluster,
     /// `host:port` of the node.
-    pub node: String,
+    node: String,
     pub generator: Runtime,
     bare_runtime: Runtime,
     /// Reads the CPU time of the node.
@@ -108,7 +108,7 @@ impl Bench {
     }
 
     /// Measures both handlers with the response to `GET path`, and prints the result.
-    pub fn compare(&mut self, name: &'static str, path: &str) -> anyhow::Result<()> {
+    pub fn compare(&self, name: &'static str, path: &str) -> anyhow::Result<()> {
         let compared = self.measure(name, path)?;
         match self.output {
             Output::Table => println!("{}", compared.table()),
@@ -117,7 +117,7 @@ impl Bench {
         Ok(())
     }
 
-    fn measure(&mut self, name: &'static str, path: &str) -> anyhow::Result<Compared> {
+    fn measure(&self, name: &'static str, path: &str) -> anyhow::Result<Compared> {
         let [request, bare_request] = [path, "/"].map(|path| format!("GET {path} HTTP/1.1\r\nHost: {}\r\n\r\n", self.node));
         let response = self.generator.block_on(fetch(&self.node, &request))?;
         let (bytes, listener) = (response.body.len(), self.generator.block_on(TcpListener::bind("127.0.0.1:0"))?.into_std()?);

@@ -19,7 +19,7 @@ pub struct ReadArgs {
 
 /// Runs the benchmark and prints the result.
 pub fn run(args: &ReadArgs) -> anyhow::Result<()> {
-    let mut bench = Bench::open(&args.compare)?;
+    let bench = Bench::open(&args.compare)?;
     let staff = bench.cluster.client(Role::Coordinator)?;
     let event = bench.generator.block_on(setup::put_on_sale(&staff, args.seats, 1_000))?;
     // Some seats are held, so that the map is not all zeros.

@@ -94,13 +94,13 @@ enum Command {
     /// Manage tickets.
     #[command(subcommand)]
     Ticket(tickets::TicketCommand),
-    /// Show, verify and simulate dynamic prices.
+    /// Show and verify dynamic prices.
     #[command(subcommand)]
     Price(booking::price::PriceCommand),
     /// Create, control and verify queues for large on-sales.
     #[command(subcommand)]
     Queue(queue::QueueCommand),
-    /// Import seating plans and fixtures.
+    /// Import seating plans.
     #[command(subcommand)]
     Import(catalog::import::ImportCommand),
     /// Manage named connections to clusters.

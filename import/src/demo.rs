@@ -1,4 +1,4 @@
-//! The real plans and fixtures in `demo/`, embedded in the binary. Sources and licences: `demo/README.md`.
+//! The real seating plans in `demo/`, embedded in the binary. Sources and licences: `demo/README.md`.
 
 /// A stadium in the pretix layout. Its 738 seats are in blocks that repeat the same row labels.
 pub const PRETIX_STADIUM: &[u8] = include_bytes!("../../demo/seating/seatmap-canvas-stadium.json");
@@ -10,11 +10,3 @@ pub const SEATSIO_SECTIONS: &[u8] = include_bytes!("../../demo/seating/seatsio-s
 pub const SEATSIO_ZONES: &[u8] = include_bytes!("../../demo/seating/seatsio-sampleChartWithZones.json");
 /// A seats.io chart that must be refused.
 pub const SEATSIO_ERRORS: &[u8] = include_bytes!("../../demo/seating/seatsio-sampleChartWithErrors.json");
-/// The matches of the 2026 World Cup, for [`super::worldcup::read`].
-pub const WORLDCUP_MATCHES: &[u8] = include_bytes!("../../demo/events/worldcup2026-matches.json");
-/// The stadiums of the 2026 World Cup.
-pub const WORLDCUP_STADIUMS: &[u8] = include_bytes!("../../demo/events/worldcup2026-stadiums.json");
-/// Two seasons of the New York Philharmonic, for [`super::listings::read`].
-pub const ORCHESTRA: &[u8] = include_bytes!("../../demo/events/nyphil-2024-25.json");
-/// Conferences of 2026, for [`super::listings::read`].
-pub const CONFERENCES: &[u8] = include_bytes!("../../demo/events/tech-conferences-2026-general.json");

@@ -1,11 +1,10 @@
-//! Imports seating plans and fixtures, with pure functions from bytes to a plan or to the list of all problems.
+//! Imports seating plans and lists of events, with pure functions from bytes to a plan or to the list of all problems.
 //!
 //! ```text
 //!  bytes --json--> bounded values --layout|pretix|seatsio--> Draft --join rows, [renumber]--> check --arrange--> Plan + notices
 //!                                                                                               \--> every problem, and the fix for them
 //! ```
-//! No I/O and no clock. `bowl` and `hall` draw plans of a given capacity, `worldcup` reads fixtures, `listings` reads archives and
-//! calendars, and `demo` embeds real files.
+//! No I/O and no clock. `bowl` and `hall` draw plans of a given capacity, `listings` reads CSV files, and `demo` embeds real files.
 
 #![cfg_attr(test, allow(clippy::unwrap_used))]
 
@@ -24,7 +23,6 @@ mod problem;
 mod renumber;
 mod rings;
 mod seatsio;
-pub mod worldcup;
 pub mod zones;
 
 #[cfg(test)]

@@ -14,32 +14,20 @@ use crate::{Availability, Cursor, EventDoc, Facet, Index, InvalidCursor, Kind, L
 const HOUR: u64 = 3_600_000_000;
 const NOW: u64 = 1_780_000_000_000_000;
 
-/// The value of `"key": "value"` or `"key": value`.
-fn field(object: &str, key: &str) -> String {
-    let (_, rest) = object.split_once(&format!("\"{key}\":")).unwrap();
-    let rest = rest.trim_start();
-    match rest.strip_prefix('"') {
-        Some(text) => text.split('"').next().unwrap().to_owned(),
-        None => rest.split([',', '}', '\n']).next().unwrap().to_owned(),
-    }
-}
-
 /// The 104 matches, one hour apart, with ids from 1. They are parsed here because this crate does not depend on the importer.
 fn fixtures() -> Vec<EventDoc> {
-    let stadiums = include_str!("../../demo/events/worldcup2026-stadiums.json");
-    let stadiums: Vec<&str> = stadiums.split("\"city\"").skip(1).collect();
-    let matches = include_str!("../../demo/events/worldcup2026-matches.json");
-    let matches = matches.split("{\"round\"").skip(1).map(|object| format!("\"round\"{object}"));
-    let event = |(position, object): (usize, String)| {
-        let (one, other, ground) = (field(&object, "team1"), field(&object, "team2"), field(&object, "ground"));
-        let stadium = stadiums.iter().find(|stadium| stadium.contains(&format!("\"{ground}\""))).unwrap();
+    let matches = include_str!("../../demo/events/worldcup2026.csv").lines().skip(1);
+    let event = |(position, line): (usize, &str)| {
+        let cells: Vec<&str> = line.split(',').collect();
+        let [name, _start, venue, city, country, ..] = cells[..] else { panic!("too few cells: {line}") };
+        let (round, teams) = name.trim_start_matches("World Cup 2026 ").split_once(": ").unwrap();
         EventDoc {
             id: position as u128 + 1,
-            name: format!("{one} v {other}"),
-            description: format!("World Cup 2026, {}", field(&object, "round")),
-            venue: field(stadium, "name"),
-            city: ground,
-            country: field(stadium, "cc").to_uppercase(),
+            name: teams.to_owned(),
+            description: format!("World Cup 2026, {round}"),
+            venue: venue.to_owned(),
+            city: city.to_owned(),
+            country: country.to_owned(),
             category: "football".to_owned(),
             starts_at_us: NOW + position as u64 * HOUR,
             over_at_us: NOW + 200 * HOUR,
@@ -47,10 +35,10 @@ fn fixtures() -> Vec<EventDoc> {
             from_price: Some(5_000 + position as u64),
             availability: Availability::Available,
             on_sale_from_us: position.is_multiple_of(2).then_some(0),
-            venue_id: ground_id(&object),
+            venue_id: ground_id(city),
             performer_ids: vec![position as u128],
             day: LocalDay { year: 2026, month: 6 + (position / 60) as u8, day: 13, weekday: 1 + (position % 7) as u8 },
-            performers: vec![one, other],
+            performers: teams.split(" v ").map(str::to_owned).collect(),
             ..EventDoc::default()
         }
     };
@@ -59,9 +47,9 @@ fn fixtures() -> Vec<EventDoc> {
     all
 }
 
-/// The id of a ground, made of its letters.
-fn ground_id(object: &str) -> u128 {
-    field(object, "ground").bytes().fold(0, |id, byte| id << 8 | u128::from(byte))
+/// The id of a ground, made of the letters of its city.
+fn ground_id(city: &str) -> u128 {
+    city.bytes().fold(0, |id, byte| id << 8 | u128::from(byte))
 }
 
 fn filled(dir: &Path) -> Index {

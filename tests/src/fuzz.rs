@@ -33,7 +33,7 @@ const fn sealed(name: &'static str, run: fn(&[u8]) -> bool, inputs: u32) -> Targ
 }
 
 /// All decoders.
-pub const TARGETS: [Target; 33] = [
+pub const TARGETS: [Target; 32] = [
     plain("catalog_command", ledger::catalog_command, 6000),
     plain("seat_command", ledger::seat_command, 8000),
     plain("account_command", ledger::account_command, 8000),
@@ -66,5 +66,4 @@ pub const TARGETS: [Target; 33] = [
     plain("search_cursor", words::search_cursor, 5000),
     plain("plan_import", imports::plan_import, 300),
     plain("listings", imports::listings, 800),
-    plain("fixtures", imports::fixtures, 1500),
 ];

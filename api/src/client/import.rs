@@ -8,12 +8,8 @@ use super::{Client, ClientError};
 /// Most events in one request.
 pub const IMPORT_BATCH: usize = 250;
 
-/// The terms of sale for every imported event. A price and a currency in its listing come first.
-pub struct ImportTerms<'a> {
-    /// Price of every place, in minor units.
-    pub price: Option<u64>,
-    /// ISO 4217 code.
-    pub currency: Option<&'a str>,
+/// The terms of sale for every imported event.
+pub struct ImportTerms {
     /// Most tickets per user; 0 = no limit.
     pub per_user: u32,
     pub publish: bool,
@@ -24,9 +20,8 @@ impl Client {
     ///
     /// # Errors
     /// If the cluster refuses the request or cannot be reached.
-    pub async fn import_listings(&self, listings: &[&Listing], terms: &ImportTerms<'_>) -> Result<Value, ClientError> {
-        let events: Vec<Value> =
-            listings.iter().map(|listing| listing.to_json(terms.price, terms.currency, Some(terms.per_user))).collect();
+    pub async fn import_listings(&self, listings: &[&Listing], terms: &ImportTerms) -> Result<Value, ClientError> {
+        let events: Vec<Value> = listings.iter().map(|listing| listing.to_json(Some(terms.per_user))).collect();
         let body = json!({"events": events});
         let key = format!("event-import-{}", blake3::hash(body.to_string().as_bytes()).to_hex());
         self.post(&format!("/event/import?publish={}", terms.publish), &body, &key).await

@@ -1,13 +1,13 @@
 //! The typed client against the real server, and with nodes that are down or drop connections.
 
 use boxoffice_api::backend::{Failure, Freshness};
-use boxoffice_api::client::{Client, ClientError, EventOrder, Paid};
+use boxoffice_api::client::{Client, ClientError, Paid};
 use boxoffice_ledger::command::Role;
 use boxoffice_ledger::ids::PersonId;
 use boxoffice_ledger::states::SeatState;
 use tokio::net::TcpListener;
 
-use super::fake::{event_id, performer_id, plan_hash, venue_id};
+use super::fake::{event_id, plan_hash};
 use super::harness::config;
 use super::server::sockets::Server;
 
@@ -72,19 +72,6 @@ async fn coordinators_and_operators_have_their_calls() {
     let venue = staff.create_venue("Hall", "Berlin", "DE", "Europe/Berlin", "k1").await.unwrap();
     assert_eq!(staff.order_plan(&venue, "bowl", "B", 2_000, "k2").await.unwrap().levels, 2);
     staff.create_performer("X", "", "k3").await.unwrap();
-    let event = EventOrder {
-        name: "Final".into(),
-        description: String::new(),
-        category: "sport".into(),
-        venue: venue_id().to_string(),
-        performers: vec![performer_id().to_string()],
-        starts_at_us: 1_800_000_000_000_000,
-        currency: "EUR".into(),
-        prices: vec![0, 0],
-        per_user_limit: 0,
-        draft: false,
-    };
-    assert!(staff.create_event(&event, "k4").await.unwrap().on_sale);
     staff.set_role(&boxoffice_ledger::ids::UserId(4).to_string(), "coordinator", "k5").await.unwrap();
     assert_eq!(staff.digest(3, Some(50)).await.unwrap().index, 50);
     assert_eq!(staff.status().await.unwrap().groups[0].role, "leader");

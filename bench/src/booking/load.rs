@@ -9,7 +9,7 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
 use fastrand::Rng;
@@ -75,12 +75,11 @@ pub enum Arrivals {
 pub struct Progress {
     began: Instant,
     next_seat: AtomicU64,
-    stop: AtomicBool,
 }
 
 impl Default for Progress {
     fn default() -> Self {
-        Self { began: Instant::now(), next_seat: AtomicU64::new(0), stop: AtomicBool::new(false) }
+        Self { began: Instant::now(), next_seat: AtomicU64::new(0) }
     }
 }
 
@@ -98,15 +97,6 @@ impl Progress {
     /// Whether somebody has asked for each seat of an event with this many.
     fn is_sold_out(&self, seats: u32) -> bool {
         self.next_seat.load(Ordering::Relaxed) >= u64::from(seats)
-    }
-
-    pub fn is_stopped(&self) -> bool {
-        self.stop.load(Ordering::Relaxed)
-    }
-
-    /// Lets every client complete its current attempt and stop.
-    pub fn stop(&self) {
-        self.stop.store(true, Ordering::Relaxed);
     }
 }
 
@@ -217,7 +207,7 @@ fn run_part(workload: &Workload, progress: &Arc<Progress>, part: usize, parts: u
         let schedule = Schedule { per_second: rate / parts as f64, end, clients: numbers.len(), nodes: workload.endpoints.len() };
         let progress = Arc::clone(progress);
         let seats = workload.seats;
-        clients.spawn_local(schedule.run(returning, move || progress.is_stopped() || progress.is_sold_out(seats)));
+        clients.spawn_local(schedule.run(returning, move || progress.is_sold_out(seats)));
     }
     for number in numbers {
         clients.spawn_local(Client::new(workload.clone(), Arc::clone(progress), Rc::clone(&tally), number).work(idle.clone()));
@@ -298,8 +288,7 @@ impl Client {
                 due.await.ok()?
             }
         };
-        let over = self.progress.is_stopped()
-            || self.workload.at_most.is_some_and(|limit| self.progress.began.elapsed() >= limit)
+        let over = self.workload.at_most.is_some_and(|limit| self.progress.began.elapsed() >= limit)
             || self.progress.is_sold_out(self.workload.seats);
         (!over).then_some(start)
     }

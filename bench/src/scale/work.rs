@@ -22,7 +22,7 @@ pub struct Sample {
 impl Sample {
     /// Reads the metrics of each node.
     pub async fn take(operators: &[Client]) -> anyhow::Result<Self> {
-        let (at, nodes) = (Instant::now(), Vec::new());
+        let (at, mut nodes) = (Instant::now(), Vec::new());
         for operator in operators {
             nodes.push(Metrics::parse(&String::from_utf8_lossy(&operator.get_bytes("/metrics").await?))?);
         }

@@ -1,10 +1,15 @@
 //! Hundreds of thousands of synthetic events, derived from the real listings: their words, venues and performers, in other cities and on
 //! other days. The same number gives the same event in every run.
 
-use boxoffice_import::listings::{self, Artist, Listing, ListingVenue, Options};
-use boxoffice_import::{demo, worldcup};
+use boxoffice_import::listings::{self, Listing, ListingVenue, Options};
 use fastrand::Rng;
 
+/// Sources and licences: `demo/README.md`.
+const FILES: [&[u8]; 3] = [
+    include_bytes!("../../../demo/events/nyphil-2024-25.csv"),
+    include_bytes!("../../../demo/events/tech-conferences-2026.csv"),
+    include_bytes!("../../../demo/events/worldcup2026.csv"),
+];
 /// The cities of synthetic events.
 const CITIES: [(&str, &str, &str); 24] = [
     ("Amsterdam", "NL", "Europe/Amsterdam"),
@@ -61,29 +66,11 @@ pub fn pick<'a, T>(rng: &mut Rng, list: &'a [T]) -> &'a T {
 /// # Errors
 /// When an embedded file cannot be read.
 pub fn real() -> anyhow::Result<Vec<Listing>> {
-    let options = Options { time_zone: Some("America/New_York".into()), ..Options::default() };
-    let mut all = listings::read(demo::ORCHESTRA, &options)?.listings;
-    all.extend(listings::read(demo::CONFERENCES, &options)?.listings);
-    let cup = worldcup::read(demo::WORLDCUP_MATCHES, demo::WORLDCUP_STADIUMS)?;
-    for (number, fixture) in cup.fixtures.iter().enumerate() {
-        let stadium = &cup.stadiums[fixture.stadium];
-        let team = |name: &String| Artist { name: name.clone(), genre: "national team".into() };
-        all.push(Listing {
-            key: format!("worldcup:{number}"),
-            name: format!("{} {}: {}", cup.name, fixture.round, fixture.name),
-            description: fixture.group.clone().unwrap_or_default(),
-            category: "sport".into(),
-            place: ListingVenue {
-                name: stadium.name.clone(),
-                city: stadium.city.clone(),
-                country: stadium.country_code.clone(),
-                time_zone: stadium.time_zone.clone(),
-                capacity: stadium.capacity,
-            },
-            artists: vec![team(&fixture.home), team(&fixture.away)],
-            starts_at_us: fixture.starts_at_us,
-            ..Listing::default()
-        });
+    let options =
+        Options { time_zone: Some("America/New_York".into()), price: Some(0), currency: Some("USD".into()), ..Options::default() };
+    let mut all = Vec::new();
+    for file in FILES {
+        all.extend(listings::read(file, &options)?.listings);
     }
     Ok(all)
 }
@@ -96,7 +83,7 @@ pub fn synthetic(real: &[Listing], count: usize, from_us: u64) -> impl Iterator<
         let (city, country, time_zone) = *pick(&mut rng, &CITIES);
         let guest = pick(&mut rng, real).artists.first().cloned();
         let series = pick(&mut rng, &SERIES);
-        let mut artists: Vec<Artist> = base.artists.iter().take(4).cloned().collect();
+        let mut artists: Vec<String> = base.artists.iter().take(4).cloned().collect();
         artists.extend(guest.filter(|guest| !artists.contains(guest)));
         Listing {
             key: format!("synthetic:{number}"),

@@ -11,8 +11,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::Context as _;
 use boxoffice_api::client::{IMPORT_BATCH, ImportTerms};
-use boxoffice_import::listings::{self, DateOrder, Listing, ListingError, Options, SkipCode};
-use boxoffice_import::worldcup::Shift;
+use boxoffice_import::listings::{self, DateOrder, Listing, Options, Shift, SkipCode};
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 
@@ -26,10 +25,10 @@ const PROGRESS_INTERVAL: Duration = Duration::from_secs(2);
 /// Works with events.
 #[derive(Subcommand)]
 pub enum EventCommand {
-    /// Import events as drafts: a CSV file, conference-data, the New York Philharmonic's archive, or World Cup matches.
+    /// Import events from CSV files, as drafts.
     #[command(after_help = "Examples:\n  boxoffice event import season.csv\n  \
                       boxoffice event import --publish season.csv\n  \
-                      boxoffice event import --price 5000 --currency USD --time-zone America/New_York nyphil.json")]
+                      boxoffice event import --price 5000 --currency USD --time-zone America/New_York concerts.csv")]
     Import(ImportArgs),
     /// List events, the most popular first.
     #[command(
@@ -120,7 +119,7 @@ pub fn run(command: EventCommand) -> anyhow::Result<ExitCode> {
 
 async fn import(args: ImportArgs) -> anyhow::Result<ExitCode> {
     let client = args.connection.client()?;
-    let terms = ImportTerms { price: args.price, currency: args.currency.as_deref(), per_user: args.per_user, publish: args.publish };
+    let terms = ImportTerms { per_user: args.per_user, publish: args.publish };
     let mut report = Report::default();
     let wanted = read_files(&args, &mut report)?;
     let begun = Instant::now();
@@ -152,29 +151,18 @@ async fn import(args: ImportArgs) -> anyhow::Result<ExitCode> {
 
 /// The events to send, each with the name of its file. All files are read first, so that one in an unknown format changes nothing.
 fn read_files(args: &ImportArgs, report: &mut Report) -> anyhow::Result<Vec<(String, Listing)>> {
-    let mut options = Options {
+    let options = Options {
         price: args.price,
         currency: args.currency.clone(),
         capacity: args.capacity,
         time_zone: args.time_zone.clone(),
         date_order: args.date_order,
-        stadiums: None,
     };
-    let mut files = Vec::new();
+    let mut wanted = Vec::new();
     for path in &args.files {
         let name = path.display().to_string();
         let bytes = std::fs::read(path).with_context(|| format!("cannot read {name}"))?;
-        if args.files.len() > 1 && options.stadiums.is_none() && listings::read(&bytes, &options) == Err(ListingError::OnlyStadiums) {
-            options.stadiums = Some(bytes);
-        } else {
-            files.push((name, bytes));
-        }
-    }
-    let mut wanted = Vec::new();
-    for (name, bytes) in files {
         let mut found = listings::read(&bytes, &options).with_context(|| format!("cannot read {name}"))?;
-        let has_price = |one: &Listing| one.price.or(args.price).is_some() && (one.currency.is_some() || args.currency.is_some());
-        anyhow::ensure!(found.listings.iter().all(has_price), "{name} has no prices: add --price and --currency");
         report.read += found.total;
         report.unusable.extend(found.listings.is_empty().then(|| name.clone()));
         found.warnings.iter().for_each(|warning| eprintln!("{name}: {warning}"));

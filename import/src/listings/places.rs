@@ -1,4 +1,4 @@
-//! Cities and countries, as calendars write them.
+//! Countries, as people write them.
 
 use super::slug;
 
@@ -36,18 +36,6 @@ const ALIASES: [(&str, &str); 27] = [
     ("WS", "samoa"),
 ];
 
-pub struct City {
-    pub name: String,
-    pub country: &'static str,
-}
-
-/// A city as calendars write it ("San Jose, CA" in "U.S.A."). `None` if the country is not known.
-pub fn city(name: &str, country: &str) -> Option<City> {
-    let country = find_country(country)?;
-    let without_state = name.rsplit_once(',').filter(|_| country == "US").map_or(name, |(city, _)| city.trim());
-    Some(City { name: without_state.to_owned(), country })
-}
-
 /// The code of a country that is given by its name or code. `None` also if several countries have the name.
 pub fn find_country(written: &str) -> Option<&'static str> {
     // The table writes "Trinidad & Tobago", "St Lucia" and "Myanmar (Burma)".
@@ -59,15 +47,6 @@ pub fn find_country(written: &str) -> Option<&'static str> {
     let is_named = |name: &str| plain(name) == wanted || name.split_once('(').is_some_and(|(short, _)| plain(short) == wanted);
     let mut by_name = countries().filter(|(_, name)| is_named(name));
     by_code.or_else(|| by_name.next().filter(|_| by_name.next().is_none())).map(|(code, _)| code)
-}
-
-/// A place as the orchestra's archive writes it: "Manhattan, NY", "Seoul, KOREA". Boroughs count as their city.
-pub fn location(text: &str) -> Option<City> {
-    let (name, region) = text.rsplit_once(',')?;
-    let (name, region) = (name.trim(), region.trim());
-    let is_borough = ["Manhattan", "Brooklyn", "Queens", "Bronx", "Staten Island"].contains(&name) && region == "NY";
-    // The archive abbreviates only the states of the USA.
-    city(if is_borough { "New York" } else { name }, if region.len() == 2 { "US" } else { region })
 }
 
 #[cfg(test)]

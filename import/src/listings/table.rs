@@ -7,13 +7,15 @@ use std::collections::BTreeMap;
 
 use boxoffice_ledger::money::Currency;
 use csv::StringRecord;
-use jiff::civil::Date;
+use jiff::civil::{Date, Time};
 use jiff::tz::TimeZone;
 
 use super::cells::{self, Clock};
-use super::{Artist, END_OF_DAY, Listing, ListingError, ListingVenue, Listings, Options, Skip, SkipCode, one_line, places, slug};
+use super::{Listing, ListingError, ListingVenue, Listings, Options, Skip, SkipCode, one_line, places, slug};
 use crate::zones;
 
+/// The end of an event for which only the last day is known.
+const END_OF_DAY: Time = Time::constant(23, 59, 0, 0);
 /// Most events in a file. It bounds the memory for the errors of a hostile one.
 const EVENTS_MAX: usize = 50_000;
 
@@ -197,11 +199,11 @@ impl<'a> Line<'a> {
             description: self.cell(Column::Description).to_owned(),
             category: one_line(self.cell(Column::Category)),
             place,
-            artists: performers.map(|name| Artist { name, genre: String::new() }).collect(),
+            artists: performers.collect(),
             starts_at_us,
             ends_at_us,
             price,
-            currency: Some(currency.code().to_owned()),
+            currency: currency.code().to_owned(),
             pointer: String::new(),
         })
     }
@@ -260,8 +262,8 @@ impl<'a> Line<'a> {
         Some(found)
     }
 
-    /// The price in minor units, unless the file has no such column, and its currency.
-    fn price(&mut self) -> Option<(Option<u64>, Currency)> {
+    /// The price in minor units, and its currency.
+    fn price(&mut self) -> Option<(u64, Currency)> {
         let stated = match self.cell(Column::Currency) {
             "" => None,
             text => Some(self.check(Column::Currency, cells::currency(text).ok_or("is not a currency code, such as EUR"))?),
@@ -275,9 +277,10 @@ impl<'a> Line<'a> {
             return self.check(Column::Price, Err("is not in the currency of its line"));
         }
         if !has_price {
-            return Some((None, currency));
+            // The header was refused unless there is a default.
+            return Some((self.options.price?, currency));
         }
-        Some((Some(self.check(Column::Price, cells::amount(number, currency.decimals().unwrap_or(2)))?), currency))
+        Some((self.check(Column::Price, cells::amount(number, currency.decimals().unwrap_or(2)))?, currency))
     }
 
     fn required(&mut self, column: Column) -> Option<String> {

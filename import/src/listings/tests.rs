@@ -1,125 +1,148 @@
-//! Tests with the real files and with invalid entries.
-
-use std::collections::BTreeMap;
-
-use serde_json::json;
+//! Tests of CSV files, as spreadsheets save them in different countries.
 
 use super::*;
-use crate::demo;
+use crate::{listings, zones};
 
-mod tables;
+const GERMAN: &str = "TITEL;Datum;Beginn;Ende;Spielstätte;Stadt;Land;Kapazität;Preis\r\n\
+                      \"Müller; live\";01.05.2031;19:30;01:00;Alte Halle;Köln;Deutschland;1.200;1.234,50 €\r\n;;;;;;;;\r\n";
 
 fn read(bytes: &[u8]) -> Result<Listings, ListingError> {
     read_in(bytes, "Europe/Berlin")
 }
 
+/// Reads with defaults, which must not replace what the file states.
 fn read_in(bytes: &[u8], zone: &str) -> Result<Listings, ListingError> {
-    super::read(bytes, &Options { time_zone: Some(zone.into()), ..Options::default() })
+    listings::read(bytes, &Options { time_zone: Some(zone.into()), price: Some(1), currency: Some("USD".into()), ..Options::default() })
 }
 
-fn codes(found: &Listings) -> BTreeMap<&'static str, usize> {
-    let mut counts = BTreeMap::new();
-    found.skipped.iter().for_each(|skip| *counts.entry(skip.code.into_str()).or_default() += 1);
-    counts
+fn at(us: u64) -> String {
+    jiff::Timestamp::from_microsecond(us as i64).unwrap().to_string()
 }
 
 #[test]
-fn the_orchestras_archive_is_read() {
-    assert_eq!(super::read(demo::ORCHESTRA, &Options::default()), Err(ListingError::NoTimeZone));
-    let found = read_in(demo::ORCHESTRA, "America/New_York").unwrap();
-    assert_eq!(found.listings.len() + found.skipped.len(), 252);
-    assert_eq!(codes(&found), BTreeMap::from([("no_time", 1), ("private", 10)]), "{:?}", found.skipped);
-    let first = &found.listings[0];
-    assert_eq!(first.name, "New York Philharmonic: Mozart, Mahler");
-    assert_eq!(first.key, "nyphil:14934:2024-09-12:7:30PM");
-    let names: Vec<(&str, &str)> = first.artists.iter().map(|artist| (artist.name.as_str(), artist.genre.as_str())).collect();
-    assert_eq!(names, [("New York Philharmonic", "orchestra"), ("Michael Tilson Thomas", "conductor"), ("Emanuel Ax", "piano")]);
-    assert_eq!(first.starts_at_us, 1_726_183_800_000_000, "half past seven in New York");
-    assert!(
-        first.description.starts_with("Wolfgang Amadeus Mozart: Concerto, Piano No. 14, E-flat Major, K.449\n"),
-        "{}",
-        first.description
+fn every_encoding_and_separator_gives_the_same_event() {
+    let expected = read(GERMAN.as_bytes()).unwrap();
+    let event = expected.listings[0].to_json(None);
+    assert_eq!(
+        (expected.total, &event["name"], &event["price"], &event["currency"]),
+        (1, &json!("Müller; live"), &json!(123_450), &json!("EUR"))
     );
-    assert!(first.description.ends_with("Manhattan, NY"));
-    assert_eq!((first.place.city.as_str(), first.place.capacity), ("New York", 500));
-    let all = |test: &dyn Fn(&Listing) -> bool| found.listings.iter().any(test);
-    assert!(all(&|listing| listing.artists.iter().any(|artist| artist.name == "Jakub Hrůša")), "the spelling in brackets");
-    assert!(all(&|listing| listing.artists.iter().any(|artist| artist.name == "Renée Fleming")));
-    assert!(all(&|listing| listing.artists.iter().any(|artist| artist.name == "Tyrone Clinton Jr.")));
-    assert!(all(&|listing| listing.place.name == "The Museum of Modern Art"));
-    assert!(all(&|listing| listing.place.country == "KR"));
-    assert!(!all(&|listing| listing.artists.iter().any(|artist| artist.name.contains("conducted"))));
-    assert!(all(&|listing| listing.description.contains("The Four Seasons")), "a title in pieces");
+    assert_eq!((&event["starts_at"], &event["ends_at"]), (&json!("2031-05-01T17:30:00Z"), &json!("2031-05-01T23:00:00Z")));
+    assert_eq!(
+        event["venue"],
+        json!({"name": "Alte Halle", "city": "Köln", "country": "DE", "time_zone": "Europe/Berlin", "capacity": 1200})
+    );
+    let marked = format!("\u{feff}{GERMAN}");
+    let files: [Vec<u8>; 8] = [
+        marked.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+        marked.encode_utf16().flat_map(u16::to_be_bytes).collect(),
+        GERMAN.encode_utf16().flat_map(u16::to_le_bytes).collect(),
+        GERMAN.chars().map(|letter| if letter == '€' { 0x80 } else { letter as u8 }).collect(),
+        GERMAN.replace(';', "\t").replace("\t live", "; live").into(),
+        GERMAN.replace("\r\n", "\r").into(),
+        format!("sep=|\r\n{}", GERMAN.replace(';', "|").replace("| live", "; live")).into(),
+        marked.into(),
+    ];
+    for (number, file) in files.iter().enumerate() {
+        assert_eq!(read(file).unwrap().listings[0].to_json(None), event, "file {number}");
+    }
 }
 
 #[test]
-fn conferences_are_read() {
-    let found = read(demo::CONFERENCES).unwrap();
-    assert_eq!((found.listings.len(), codes(&found)), (43, BTreeMap::from([("no_place", 3)])));
-    let first = &found.listings[0];
-    assert_eq!((first.name.as_str(), first.key.as_str()), ("Fosdem", "conference:fosdem:2026-01-31:brussels"));
-    assert_eq!(first.starts_at_us, 1_769_846_400_000_000, "nine in Brussels");
-    assert_eq!(first.ends_at_us, Some(1_770_073_140_000_000), "the end of its last day");
-    assert!(found.listings.iter().any(|listing| listing.place.city == "Chișinău"));
-    let austin = found.listings.iter().find(|listing| listing.name == "SpiceWorld").unwrap();
-    assert_eq!((austin.place.city.as_str(), austin.place.country.as_str()), ("Austin", "US"));
-    assert!(found.warnings[1].contains("cities got the time zone Europe/Berlin"), "{:?}", found.warnings);
+fn dates_and_times() {
+    let zone = zones::find("Europe/Berlin").unwrap();
+    let moment = |text, order| {
+        let (day, clock) = cells::date_and_time(text, order)?;
+        cells::moment(day.ok_or("no day")?, clock.ok_or("no time")?, &zone).map(at)
+    };
+    for text in [
+        "2031-05-13 19:30",
+        "2031-05-13T19:30:00",
+        "2031-05-13T17:30:00.000Z",
+        "2031-05-13T13:30:00-04:00",
+        "2031/5/13 19:30",
+        "2031. 05. 13. 19:30",
+        "13.5.31 19.30 Uhr",
+        "13/05/2031 19h30",
+        "13-05-2031 19:30",
+        "5/13/2031, 7:30 PM",
+    ] {
+        assert_eq!(moment(text, None).as_deref(), Ok("2031-05-13T17:30:00Z"), "{text}");
+    }
+    assert_eq!(moment("01/05/2031 12 AM", Some(DateOrder::Dmy)).as_deref(), Ok("2031-04-30T22:00:00Z"));
+    assert_eq!(moment("01/05/31 12:00", Some(DateOrder::Mdy)).as_deref(), Ok("2031-01-05T11:00:00Z"));
+    assert_eq!(moment("05.01.2028 12:00", Some(DateOrder::Mdy)).as_deref(), Ok("2028-05-01T10:00:00Z"));
+    let ambiguous = ["01/05/2031 19:30", "13/05/31 19:30", "2031-03-30 02:30", "2031-10-26 02:30", "13.05.2031 10:00-12:00"];
+    for text in ambiguous.into_iter().chain(["30.02.2031 19:30", "13.05.2031", "13.05.2031 25:00", "47981", "é", "1.é", ""]) {
+        assert!(moment(text, None).is_err(), "{text}");
+    }
 }
 
 #[test]
-fn invalid_entries_are_left_out_with_a_reason() {
-    let ok = json!({"name": " A\u{0} \n conference ", "startDate": "2026-05-07", "city": "Berlin", "country": "Germany"});
-    let list = json!([
-        ok, ok, {"name": "x"}, {"name": 5, "startDate": "2026-05-07"}, 7, null,
-        {"name": "x", "startDate": "2026-02-30", "city": "Berlin", "country": "Germany"},
-        {"name": "x", "startDate": "2026-05-07", "city": "Atlantis", "country": "Sea"},
-        {"name": "x", "startDate": "2026-05-07"},
-        {"name": "n".repeat(5_000), "startDate": "2026-05-07", "city": "Berlin", "country": "Germany", "url": "u".repeat(100_000)},
-    ]);
-    let found = read(list.to_string().as_bytes()).unwrap();
-    assert_eq!(found.listings[0].name, "A conference");
+fn prices() {
+    let price = |text, decimals| cells::split_price(text).and_then(|(number, _)| cells::amount(number, decimals));
+    for text in ["1234.5", "1234,50", "1.234,50", "$1,234.50", "1\u{202f}234,50 €", "CHF 1'234.50", "1 234,5 kr."] {
+        assert_eq!(price(text, 2), Ok(123_450), "{text}");
+    }
+    for (text, decimals, expected) in
+        [("25,-", 2, 2_500), ("0", 2, 0), ("1.250", 2, 125_000), ("¥3,500", 0, 3_500), ("3500.00", 0, 3_500), ("1.250", 3, 1_250)]
+    {
+        assert_eq!(price(text, decimals), Ok(expected), "{text}");
+    }
+    for text in ["", "-5", "$.50", "0.125", "1234.567", "1,2,3", "25 - 40", "10 20", "from 25", "1e3", "99999999999999999999"] {
+        assert!(price(text, 2).is_err(), "{text}");
+    }
+    assert!(price("35.5", 0).is_err() && price("1,250", 3).is_err());
+}
+
+#[test]
+fn errors_name_their_line_and_column() {
+    let file = "Name,Start,Venue,City,Country,Capacity,Price,Currency,Notes\n\
+                A,2031-05-01 19:30,Hall,Oslo,NO,500,250,NOK,\"two\nlines\"\n\n\
+                ,01/05/2031 19:30,Hall,Oslo,NO,many,25 €,NOK\n\
+                C,2031-05-01 19:30,Hall,Oslo,NO,500,25,50,NOK,x\n\
+                D,2031-05-01 19:30,Hall,Springfield,USA,500,$25,EUR\n";
+    let found = read(file.as_bytes()).unwrap();
+    let expected = [
+        "line 5, column 1 (Name)",
+        "line 5, column 6 (Capacity)",
+        "line 5, column 2 (Start)",
+        "line 5, column 7 (Price)",
+        "line 6, column 10",
+        "line 7, column 7 (Price)",
+    ];
+    assert_eq!(found.skipped.iter().map(|skip| skip.pointer.as_str()).collect::<Vec<_>>(), expected);
+    assert_eq!((found.total, found.listings.len(), found.listings[0].pointer.as_str()), (4, 1, "line 2"));
+    assert_eq!(found.warnings, ["unknown columns were ignored: Notes"]);
+    let error = |file: &str| read(file.as_bytes()).unwrap_err().to_string();
+    assert_eq!(error("sep=;\nname;start;city;country;price"), "line 2: these columns are missing: venue, capacity");
+    assert_eq!(error(&file.replace("lines\"", "lines")), "line 2: a quotation mark is never closed");
+}
+
+#[test]
+fn a_time_zone_must_be_stated_and_assumptions_are_reported() {
+    let file = b"name;start;location;venue;city;country;capacity;price\nDvo\xF8\xE1k;2031-05-01 20:00;East;Hall;Knoxville, TN;US;9;5 USD";
+    assert_eq!(listings::read(file, &Options::default()).unwrap_err().to_string(), "line 1: these columns are missing: time_zone");
+    let Listings { listings, warnings, .. } = read_in(file, "America/New_York").unwrap();
+    assert_eq!((&*listings[0].place.name, &*at(listings[0].starts_at_us)), ("Hall", "2031-05-02T00:00:00Z"));
+    assert!(warnings[0].contains("\"location\" was ignored") && warnings[1].contains("Windows-1252"), "{warnings:?}");
+}
+
+#[test]
+fn duplicates_are_left_out_and_long_texts_are_cut() {
+    let line = " A\0  talk ,,2031-05-01 19:30,Hall,Bonn,9";
+    let long = "n".repeat(100_000);
+    let file = format!("name,description,start,venue,city,capacity\n{line}\n{line}\n{long},{long},2031-05-01 19:30,Hall,Ulm,9");
+    let found = read(file.as_bytes()).unwrap();
+    assert_eq!((found.listings[0].name.as_str(), found.listings[0].price), ("A talk", 1));
     assert_eq!((found.listings[1].name.len(), found.listings[1].description.len()), (NAME_CHARS_MAX, DESCRIPTION_CHARS_MAX));
-    let expected = [("duplicate", 1), ("no_name", 3), ("no_place", 1), ("no_time", 2), ("unknown_place", 1)];
-    assert_eq!(codes(&found), BTreeMap::from(expected));
-    assert_eq!(found.skipped[0], Skip { pointer: "/1".into(), code: SkipCode::Duplicate, detail: "the same event as /0".into() });
-
-    let archive = json!({"programs": [
-        {"orchestra": "O", "concerts": [
-            {"Venue": "Hall", "Location": "Vail, CO", "Date": "2026-01-01T05:00:00Z", "Time": "12:00AM"},
-            {"Venue": "Hall", "Location": "Vail, CO", "Date": "2026-01-01T05:00:00Z", "Time": "13:00PM"},
-            {"Venue": "Hall", "Location": "Vail", "Date": "2026-01-01T05:00:00Z", "Time": "1:00PM"},
-            {"Location": "Vail, CO", "Date": "2026-01-01T05:00:00Z", "Time": "1:00PM"},
-            {"Venue": "Hall", "Location": "Vail, CO", "Date": "é", "Time": "é"},
-        ], "works": [{"workTitle": {"em": 5}}, {"composerName": ","}, 3, {"soloists": [{}]}]},
-        {"concerts": [{}]}, {}, [],
-    ]});
-    let found = read_in(archive.to_string().as_bytes(), "America/Denver").unwrap();
-    assert_eq!(found.listings.len(), 1);
-    assert_eq!((found.listings[0].name.as_str(), found.listings[0].starts_at_us), ("O", 1_767_250_800_000_000));
-    assert_eq!(codes(&found), BTreeMap::from([("no_name", 1), ("no_time", 2), ("unknown_place", 2)]));
-    for bad in ["", "{", "{}", "5", "{\"programs\": 5}"] {
-        assert!(read(bad.as_bytes()).is_err(), "{bad}");
-    }
+    assert_eq!(found.skipped, [Skip { pointer: "line 3".into(), code: SkipCode::Duplicate, detail: "the same event as line 2".into() }]);
+    assert!(found.warnings[2].contains("2 cities got the time zone Europe/Berlin"), "{:?}", found.warnings);
 }
 
 #[test]
-fn matches_are_read_without_the_file_of_their_stadiums() {
-    let found = read(demo::WORLDCUP_MATCHES).unwrap();
-    let last = &found.listings[103];
-    assert_eq!((found.total, last.name.as_str()), (104, "World Cup 2026 Final: Spain v Argentina"));
-    assert_eq!((last.place.name.as_str(), last.place.capacity), ("MetLife Stadium", 82_500));
-    assert_eq!(read(demo::WORLDCUP_STADIUMS), Err(ListingError::OnlyStadiums));
-}
-
-#[test]
-fn other_formats_are_refused_with_the_list_of_formats() {
-    let event =
-        json!({"@type": "MusicEvent", "name": "A", "startDate": "2031-05-01", "location": {"address": {"addressLocality": "Bonn"}}});
-    for linked in [json!([event]), json!({"@graph": [event]}), event] {
-        assert_eq!(read(linked.to_string().as_bytes()), Err(ListingError::JsonLd));
+fn other_formats_are_refused() {
+    for file in ["", r#"{"programs": []}"#, r#"["name", "start"]"#, "BEGIN:VCALENDAR", "<events/>", "PK\u{3}\u{4}\0", "a,b\n1,2"] {
+        assert_eq!(read(file.as_bytes()), Err(ListingError::UnknownFormat), "{file}");
     }
-    for unknown in ["", "[]", r#"[{"title": "A"}]"#, "BEGIN:VCALENDAR\r\nVERSION:2.0", "<events/>", "PK\u{3}\u{4}\0", "a,b\n1,2"] {
-        assert_eq!(read(unknown.as_bytes()), Err(ListingError::UnknownFormat), "{unknown}");
-    }
-    assert!([ListingError::JsonLd, ListingError::UnknownFormat].iter().all(|error| error.to_string().contains("CSV")));
 }

@@ -14,18 +14,27 @@ use serde_json::{Value, json};
 
 use crate::shared::own_cluster;
 
+const CONFERENCES: &str = "\
+name,category,description,start,end,venue,city,country,capacity
+Compiler Days,conference,Conference in Zürich,2031-06-14 09:00,2031-06-15,Lake Hall,Zürich,Switzerland,1000
+Compiler Days,conference,Conference in Zürich,2031-06-14 09:00,2031-06-15,Lake Hall,Zürich,Switzerland,1000
+Data Night,conference,Conference in Kraków,2031-07-01 09:00,,Cloth Hall,Kraków,Poland,1000
+Somewhere Online,conference,,2031-07-01 09:00,,Online,,,1000
+Long Ago,conference,,2020-07-01 09:00,,Cloth Hall,Kraków,Poland,1000
+";
+
 #[tokio::test]
 async fn listings_are_imported_once_and_found_everywhere() {
     let cluster = own_cluster();
-    let file = cluster.config(1).with_file_name("conferences.json");
-    fs::write(&file, conferences().to_string()).expect("the file can be written");
+    let file = cluster.config(1).with_file_name("conferences.csv");
+    fs::write(&file, CONFERENCES).expect("the file can be written");
     let token = cluster.new_token(Role::Coordinator).token;
     let first = import(&cluster, 1, &token, &file);
     assert_eq!((&first["read"], &first["created"], &first["existing"]), (&json!(5), &json!(2), &json!(0)), "{first}");
     assert_eq!(first["venues"], json!({"created": 2, "reused": 0}));
     let reasons: Vec<&str> =
         first["skipped"].as_array().expect("a list").iter().map(|skip| skip["code"].as_str().expect("a code")).collect();
-    assert_eq!(reasons, ["duplicate", "no_place", "over"]);
+    assert_eq!(reasons, ["duplicate", "invalid", "over"]);
     let again = import(&cluster, 2, &token, &file);
     assert_eq!((&again["created"], &again["existing"]), (&json!(0), &json!(2)), "nothing is made twice: {again}");
     assert_eq!(again["venues"], json!({"created": 0, "reused": 2}));
@@ -39,20 +48,6 @@ async fn listings_are_imported_once_and_found_everywhere() {
     what_is_hidden_is_not_found(&cluster).await;
     measured_on_a_cluster(&cluster);
     a_missing_index_is_rebuilt(&cluster).await;
-}
-
-fn conferences() -> Value {
-    let zurich = json!({
-        "name": "Compiler Days", "startDate": "2031-06-14", "endDate": "2031-06-15", "city": "Zürich", "country": "Switzerland",
-        "url": "https://example.org/compilers",
-    });
-    json!([
-        zurich,
-        zurich,
-        {"name": "Data Night", "startDate": "2031-07-01", "city": "Kraków", "country": "Poland"},
-        {"name": "Somewhere Online", "startDate": "2031-07-01", "online": true},
-        {"name": "Long Ago", "startDate": "2020-07-01", "city": "Kraków", "country": "Poland"},
-    ])
 }
 
 /// Runs the command against a node. Returns its report.
@@ -70,7 +65,7 @@ fn import(cluster: &Cluster, node: u64, token: &str, file: &Path) -> Value {
 }
 
 fn a_file_without_events_fails(cluster: &Cluster, token: &str, file: &Path) {
-    for (content, message) in [(r#"[{"@type": "MusicEvent"}]"#, "supported formats"), (r#"[{"startDate": "soon"}]"#, "no event")] {
+    for (content, message) in [(r#"[{"@type": "MusicEvent"}]"#, "not CSV"), ("name,start,venue,city,capacity,price\nA,soon", "no event")] {
         fs::write(file, content).expect("the file can be written");
         let mut command = Command::new(binary::boxoffice());
         command.args(["event", "import", "--time-zone=UTC", "--endpoint", &cluster.url(1)]).arg(file).env("BOXOFFICE_TOKEN", token);

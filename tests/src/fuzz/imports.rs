@@ -1,6 +1,6 @@
-//! Uploaded files: seating plans of pretix and seats.io, listings of events, the fixtures of a tournament.
+//! Uploaded files: seating plans of pretix and seats.io, and listings of events.
 
-use boxoffice_import::{self, Fix, ImportError, demo, listings as list, worldcup};
+use boxoffice_import::{self, Fix, ImportError, listings as list};
 use boxoffice_ledger::model::plan::{decode_plan, encode_plan};
 
 /// A seating plan, with and without corrections.
@@ -24,8 +24,4 @@ pub fn plan_import(bytes: &[u8]) -> bool {
 
 pub fn listings(bytes: &[u8]) -> bool {
     list::read(bytes, &list::Options { time_zone: Some("Europe/Berlin".into()), ..list::Options::default() }).is_ok()
-}
-
-pub fn fixtures(bytes: &[u8]) -> bool {
-    worldcup::read(bytes, demo::WORLDCUP_STADIUMS).is_ok()
 }

@@ -37,10 +37,12 @@ pub fn seeds() -> anyhow::Result<BTreeMap<&'static str, Vec<Vec<u8>>>> {
     for plan in plans()? {
         add("plan_import", plan);
     }
-    let matches = fs::read_to_string(root.join("demo/events/worldcup2026-matches.json"))?;
-    add("fixtures", few(&matches, "matches")?);
-    add("listings", few(&fs::read_to_string(root.join("demo/events/nyphil-2024-25.json"))?, "programs")?);
-    add("listings", fs::read_to_string(root.join("demo/events/tech-conferences-2026-general.json")).and_then(|text| first(&text, 3))?);
+    for file in [
+        "name,start,venue,city,capacity,price,currency,performers\nGala,2031-05-01T19:30:00+02:00,Hall,Oslo,500,25.50,NOK,\"A\nB\"\n",
+        "sep=;\nTitel;Datum;Beginn;Ende;Venue;Stadt;Land;Capacity;Preis\nGala;01.05.2031;7:30 PM;01:00;Halle;Bonn;DE;1.200;9,50 EUR\n",
+    ] {
+        add("listings", file.into());
+    }
     Ok(all)
 }
 
@@ -73,22 +75,4 @@ fn plans() -> anyhow::Result<Vec<Vec<u8>>> {
     let chart: Value = serde_json::from_slice(demo::SEATSIO_CHART)?;
     let bowls = [json!({"bowl": {"capacity": 5000}}), json!({"bowl": {"name": "Arena", "capacity": 12_000}})];
     [pretix, chart].iter().chain(&bowls).map(|plan| Ok(serde_json::to_vec(plan)?)).collect()
-}
-
-/// A JSON file with only the first entries of one of its lists.
-fn few(text: &str, list: &str) -> anyhow::Result<Vec<u8>> {
-    let mut value: serde_json::Value = serde_json::from_str(text)?;
-    if let Some(entries) = value[list].as_array_mut() {
-        entries.truncate(2);
-    }
-    Ok(serde_json::to_vec(&value)?)
-}
-
-/// A JSON list with only its first entries.
-fn first(text: &str, count: usize) -> std::io::Result<Vec<u8>> {
-    let mut value: serde_json::Value = serde_json::from_str(text)?;
-    if let Some(entries) = value.as_array_mut() {
-        entries.truncate(count);
-    }
-    Ok(serde_json::to_vec(&value)?)
 }

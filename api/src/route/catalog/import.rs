@@ -41,8 +41,8 @@ pub fn routes(routes: &mut Routes) {
             "Creates drafts of the events that do not exist yet, with their venues and performers. `key` is the id of an event at \
              its source and identifies it permanently. An entry that differs from its existing event is refused. Each event has \
              its own result.\n\n\
-             The body can also be a file with at most 500 events: CSV, or JSON from conference-data, the New York Philharmonic's \
-             archive or openfootball. The query supplies what the file lacks. CSV needs the columns `name`, `start` (in the venue's \
+             The body can also be a CSV file with at most 500 events. \
+             The query supplies what the file lacks. CSV needs the columns `name`, `start` (in the venue's \
              local time), `venue`, `city`, `time_zone`, `capacity`, `price` (such as 25.00 or 25,00) and `currency`. It \
              may have `country`, `end`, `description`, `category`, `performers` and `key`. Entries that cannot be read are in \
              `skipped`. If none can be read, the response is 422.",
@@ -247,7 +247,7 @@ struct ImportOut<'a> {
 #[derive(Serialize, JsonSchema)]
 struct ImportEventOut<'a> {
     key: &'a str,
-    /// Where the event is in a file: a JSON pointer, or "line 3".
+    /// Where the event is in a file, such as "line 3".
     #[serde(skip_serializing_if = "Option::is_none")]
     source: Option<&'a str>,
     #[schemars(extend("enum" = ["created", "existing", "refused"]))]

@@ -1,4 +1,4 @@
-//! Simulates a policy for given sales: for previews, and to try another policy on recorded sales.
+//! Simulates a policy for given sales, for previews.
 
 use alloc::vec::Vec;
 

@@ -45,7 +45,7 @@ pub struct Upload {
 /// An entry of a file that cannot be used.
 #[derive(Serialize, JsonSchema)]
 pub struct SkippedEntryOut {
-    /// A JSON pointer into the file, or "line 3, column 2 (Date)".
+    /// The place in the file, such as "line 3, column 2 (Date)".
     pointer: String,
     code: &'static str,
     detail: String,
@@ -60,7 +60,6 @@ impl FileQuery {
             capacity: self.capacity.map(|capacity| capacity.0),
             time_zone: self.time_zone,
             date_order: date_order.map_err(|_| HttpProblem::field("?date_order", "invalid", "must be dmy or mdy"))?,
-            stadiums: None,
         })
     }
 }
@@ -80,10 +79,9 @@ pub fn check_charset(headers: &HeaderMap) -> HttpResult<()> {
 /// 422 if the format is unknown, or if no event can be read.
 pub async fn read(body: Bytes, options: Options, not_ours: Option<HttpProblem>) -> HttpResult<Upload> {
     let read = move || match (listings::read(&body, &options), not_ours) {
-        (Ok(found), _) => upload(found, &options),
-        (Err(ListingError::Malformed(_) | ListingError::UnknownFormat), Some(problem)) if !is_foreign_json(&body) => Err(problem),
+        (Ok(found), _) => upload(found),
+        (Err(ListingError::UnknownFormat), Some(problem)) if !is_foreign_json(&body) => Err(problem),
         (Err(ListingError::Table { line, detail }), _) => Err(HttpProblem::field(format!("line {line}"), "invalid", detail)),
-        (Err(error @ ListingError::NoTimeZone), _) => Err(HttpProblem::field("?time_zone", "missing", error.to_string())),
         (Err(error), _) => Err(HttpProblem::field("", "unknown_format", error.to_string())),
     };
     // Parsing a large file would block a thread that serves other requests.
@@ -99,7 +97,7 @@ fn is_foreign_json(body: &[u8]) -> bool {
     }
 }
 
-fn upload(found: Listings, options: &Options) -> HttpResult<Upload> {
+fn upload(found: Listings) -> HttpResult<Upload> {
     let skipped = found.skipped.into_iter().take(SKIPPED_MAX);
     let skipped: Vec<SkippedEntryOut> =
         skipped.map(|skip| SkippedEntryOut { pointer: skip.pointer, code: skip.code.into_str(), detail: skip.detail }).collect();
@@ -109,10 +107,7 @@ fn upload(found: Listings, options: &Options) -> HttpResult<Upload> {
     }
     let mut upload = Upload { skipped, warnings: found.warnings, ..Upload::default() };
     for listing in found.listings {
-        let event = listing.to_json(options.price, options.currency.as_deref(), None);
-        if let Some(name) = ["price", "currency"].into_iter().find(|name| event[*name].is_null()) {
-            return Err(HttpProblem::field(format!("?{name}"), "missing", "is required, because the file has none"));
-        }
+        let event = listing.to_json(None);
         upload.events.push(json::parse(event.to_string().as_bytes())?);
         upload.sources.push(listing.pointer);
     }
