@@ -30,7 +30,7 @@ jobs:
         run: grep -qx "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
       - run: rustup component add llvm-tools
       - run: scripts/release
-      - run: tar -czf "boxoffice-$GITHUB_REF_NAME-linux-${{ matrix.arch }}.tar.gz" LICENSE NOTICES.txt docs ops -C target/dist boxoffice
+      - run: tar -czf "boxoffice-$GITHUB_REF_NAME-linux-${{ matrix.arch }}.tar.gz" LICENSE NOTICES.txt docs ops -C target/dist boxoffice boxoffice-bench
       - run: apt-get update && apt-get install -y --no-install-recommends jq
       - run: scripts/try-archive boxoffice-*.tar.gz
       - uses: actions/upload-artifact@v4

@@ -14,6 +14,7 @@ pub mod booking;
 pub mod compare;
 pub mod http;
 pub mod live;
+mod local;
 pub mod mail_server;
 pub mod mix;
 mod provider;
@@ -33,8 +34,9 @@ use std::process::ExitCode;
 use std::sync::Arc;
 use std::time::Duration;
 
+use boxoffice::exit;
 use boxoffice_ledger::command::Role;
-use clap::{Args, Subcommand, ValueEnum};
+use clap::{Args, Parser, Subcommand, ValueEnum};
 
 use booking::load::{Arrivals, Workload};
 use booking::report::{Cost, Run};
@@ -42,12 +44,13 @@ use setup::Cluster;
 
 use boxoffice_node::new_id;
 
-/// The exit code when a check finds a violation.
-const EXIT_VIOLATION: u8 = 8;
+/// Builds this program, and the server whose nodes it starts.
+const BUILD_COMMAND: &str = "cargo build --release -p boxoffice -p boxoffice-bench";
 
-/// Benchmarks a running cluster.
-#[derive(Args, Debug)]
-pub struct BenchArgs {
+/// Benchmarks of a boxoffice cluster, and the rehearsal of an on-sale.
+#[derive(Parser)]
+#[command(name = "boxoffice-bench", version = boxoffice::VERSION, after_help = exit::EXIT_CODES)]
+struct Cli {
     #[command(subcommand)]
     what: Benchmark,
 }
@@ -79,6 +82,8 @@ enum Benchmark {
     /// busiest of six nodes applies more than 0.65 of the booking entries, with 2 if the run is invalid.
     #[command(after_help = "Example:\n  boxoffice bench scale --nodes 3,6,12 --orders 2400")]
     Scale(scale::ScaleArgs),
+    /// Simulate an on-sale with millions of people, and check its result.
+    Rush(rush::RushArgs),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -127,26 +132,33 @@ struct BookArgs {
     output: Output,
 }
 
-/// Runs a benchmark. Exit code 8 when the cluster's state differs from the acknowledged results. `start` is for the benchmarks that start
-/// their own clusters.
-///
-/// # Errors
-/// When the cluster cannot be reached or prepared.
-pub fn run(args: &BenchArgs, start: scale::Start) -> anyhow::Result<ExitCode> {
-    match &args.what {
-        Benchmark::Purchase(args) => purchase::run(args, start).map(exit_code),
+/// Runs the benchmark that the arguments name. The exit code is 8 when the cluster's state differs from the acknowledged results.
+pub fn main() -> ExitCode {
+    boxoffice_node::process::permissions::create_privately();
+    exit::on_failed_output();
+    let cli = Cli::parse();
+    if cfg!(debug_assertions) {
+        eprintln!("warning: this build is not optimised and is many times slower; to measure, use `{BUILD_COMMAND}`");
+    }
+    exit::report(run(&cli.what), false)
+}
+
+fn run(benchmark: &Benchmark) -> anyhow::Result<ExitCode> {
+    match benchmark {
+        Benchmark::Purchase(args) => purchase::run(args).map(exit_code),
         Benchmark::Book(args) => book(args),
         Benchmark::Overload(args) => booking::overload::run(args).map(|()| ExitCode::SUCCESS),
         Benchmark::Read(args) => read::run(args).map(|()| ExitCode::SUCCESS),
         Benchmark::Search(args) => search::run(args).map(|()| ExitCode::SUCCESS),
         Benchmark::Live(args) => live::run(args).map(exit_code),
         Benchmark::Mix(args) => mix::run(args),
-        Benchmark::Scale(args) => Ok(scale::run(args, start)),
+        Benchmark::Scale(args) => Ok(scale::run(args)),
+        Benchmark::Rush(args) => rush::run(args),
     }
 }
 
 fn exit_code(is_clean: bool) -> ExitCode {
-    if is_clean { ExitCode::SUCCESS } else { ExitCode::from(EXIT_VIOLATION) }
+    if is_clean { ExitCode::SUCCESS } else { ExitCode::from(exit::VIOLATION) }
 }
 
 fn book(args: &BookArgs) -> anyhow::Result<ExitCode> {

@@ -30,7 +30,7 @@ use tokio::task::LocalSet;
 use super::booking::load::{self, Arrivals, Progress, Tally, Workload};
 use super::http::connection::Connection;
 use super::setup::{self, Cluster};
-use super::{EXIT_VIOLATION, Output};
+use super::{Output, exit_code};
 use boxoffice_node::new_id;
 
 /// The timeout of a response.
@@ -141,7 +141,7 @@ pub fn run(args: &MixArgs) -> anyhow::Result<ExitCode> {
         Output::Table => println!("{}", run.table()),
         Output::Json => println!("{}", run.json()),
     }
-    Ok(if run.unexpected().is_empty() { ExitCode::SUCCESS } else { ExitCode::from(EXIT_VIOLATION) })
+    Ok(exit_code(run.unexpected().is_empty()))
 }
 
 /// Creates the event and the workload of one part.

@@ -27,7 +27,7 @@ pub mod timeline;
 pub mod touts;
 
 use std::ops::Range;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::ExitCode;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -71,13 +71,13 @@ const LINE_MIN: usize = 1_000;
 pub struct RushArgs {
     /// A node's configuration, for the cluster's name, secret and addresses.
     #[arg(long, env = "BOXOFFICE_CONFIG", value_name = "FILE", required_unless_present = "local")]
-    pub config: Option<PathBuf>,
+    config: Option<PathBuf>,
     /// Start three nodes and a sandbox payment provider for this run, with their files in this new directory.
     #[arg(long, value_name = "DIR")]
-    pub local: Option<PathBuf>,
+    local: Option<PathBuf>,
     /// With --local: start this many shards, with three nodes each.
     #[arg(long, value_name = "N", default_value_t = 1, requires = "local", value_parser = clap::value_parser!(u16).range(1..=4))]
-    pub shards: u16,
+    shards: u16,
     /// Number of people who want seats.
     #[arg(long, default_value_t = 20_000, value_parser = clap::value_parser!(u32).range(1..=100_000_000))]
     people: u32,
@@ -113,21 +113,27 @@ fn speed(text: &str) -> Result<f64, String> {
     speed.ok_or_else(|| format!("{text}: expected a number from 1 to 1000"))
 }
 
-/// Performs the on-sale and prints the result. `own` controls the nodes, if this command started them. Exit code 8 when a check found a
-/// violation, 9 when something could not be checked.
+/// Performs the on-sale and prints the result. Exit code 8 when a check found a violation, 9 when something could not be checked.
 ///
 /// # Errors
 /// When the cluster cannot be reached or prepared, or a fault cannot be caused.
-pub fn run(args: &RushArgs, config: &Path, own: Option<Arc<dyn Machines>>) -> anyhow::Result<ExitCode> {
+pub fn run(args: &RushArgs) -> anyhow::Result<ExitCode> {
     boxoffice_node::process::files::raise_limit();
-    let machines = own.or_else(|| args.on_fault.clone().map(|program| Arc::new(Program(program)) as Arc<dyn Machines>));
+    let own = args.local.as_ref().map(|dir| crate::local::for_rush(dir, args.shards)).transpose()?.map(Arc::new);
+    let config = own.as_ref().map(|own| own.config(1)).or_else(|| args.config.clone());
+    let config = config.context("name a node's configuration with --config, or use --local")?;
+    let machines: Option<Arc<dyn Machines>> = match (&own, &args.on_fault) {
+        (Some(own), _) => Some(own.clone()),
+        (None, Some(program)) => Some(Arc::new(Program(program.clone()))),
+        (None, None) => None,
+    };
     ensure!(args.fault.is_empty() || machines.is_some(), "--fault needs --local or --on-fault");
-    let cluster = Rc::new(Cluster::open(config, &[])?);
+    let cluster = Rc::new(Cluster::open(&config, &[])?);
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     let outcome = LocalSet::new().block_on(&runtime, perform(args, &cluster, machines))?;
     if let Some(path) = &args.report {
         let command: Vec<String> = std::env::args().skip(1).collect();
-        let page = outcome.html(&format!("boxoffice {}", command.join(" ")));
+        let page = outcome.html(&format!("boxoffice-bench {}", command.join(" ")));
         std::fs::write(path, page).with_context(|| format!("cannot write {}", path.display()))?;
     }
     match args.output {

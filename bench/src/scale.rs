@@ -12,11 +12,10 @@ mod quota;
 pub(crate) mod work;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::net::SocketAddr;
-use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use anyhow::Context;
+use boxoffice::launcher::LocalCluster;
 use boxoffice_node::new_id;
 use clap::Args;
 
@@ -32,27 +31,6 @@ const EXIT_INVALID: u8 = 2;
 /// Concurrent clients. Throttled nodes respond late, so it takes more clients to keep them busy.
 const CLIENTS: usize = 16;
 const CLIENTS_WITH_QUOTA: usize = 64;
-
-/// A cluster that was started for one run. Dropping it stops its processes.
-pub trait OwnCluster {
-    /// The configuration file of one node.
-    fn config(&self) -> PathBuf;
-    /// The process id of each node.
-    fn pids(&self) -> Vec<u32>;
-}
-
-/// What a benchmark asks of its own cluster.
-#[derive(Clone, Copy, Default)]
-pub struct Setup {
-    pub shards: u16,
-    /// The mail server.
-    pub smtp: Option<SocketAddr>,
-    /// Whether the nodes keep to the rate limits of Stripe.
-    pub has_stripe_limits: bool,
-}
-
-/// Starts a cluster in a new directory, and waits until it is ready.
-pub type Start = fn(&Path, Setup) -> anyhow::Result<Box<dyn OwnCluster>>;
 
 #[derive(Args, Debug)]
 pub(crate) struct ScaleArgs {
@@ -71,8 +49,8 @@ fn size(text: &str) -> Result<u16, &'static str> {
     text.parse().ok().filter(|nodes| [3, 6, 9, 12].contains(nodes)).ok_or("expected 3, 6, 9 or 12")
 }
 
-pub(crate) fn run(args: &ScaleArgs, start: Start) -> ExitCode {
-    match compare(args, start) {
+pub(crate) fn run(args: &ScaleArgs) -> ExitCode {
+    match compare(args) {
         Ok(share) if share <= SHARE_MAX => ExitCode::SUCCESS,
         Ok(_) => ExitCode::FAILURE,
         Err(error) => {
@@ -83,14 +61,13 @@ pub(crate) fn run(args: &ScaleArgs, start: Start) -> ExitCode {
 }
 
 /// Measures all clusters and prints the results. Returns the share of the busiest of six nodes.
-fn compare(args: &ScaleArgs, start: Start) -> anyhow::Result<f64> {
+fn compare(args: &ScaleArgs) -> anyhow::Result<f64> {
     let mut results = BTreeMap::new();
     for nodes in args.nodes.iter().copied().chain([JUDGED_NODES]).collect::<BTreeSet<u16>>() {
         let quota = args.cpu_percent.map(|percent| Quota::new(nodes, percent)).transpose()?;
         let dir = std::env::temp_dir().join(format!("boxoffice-scale-{:016x}", new_id::entropy() as u64));
         eprintln!("starting {nodes} nodes in {} ...", dir.display());
-        let work =
-            start(&dir, Setup { shards: nodes / COPIES, ..Setup::default() }).and_then(|own| measure(args, own.as_ref(), quota.as_ref()));
+        let work = crate::local::for_benchmark(&dir, nodes / COPIES, |_| {}).and_then(|own| measure(args, &own, quota.as_ref()));
         let work = work.with_context(|| format!("{nodes} nodes, whose files are kept in {}", dir.display()))?;
         std::fs::remove_dir_all(&dir).with_context(|| format!("cannot remove {}", dir.display()))?;
         println!("{}", work.table());
@@ -112,13 +89,14 @@ fn compare(args: &ScaleArgs, start: Start) -> anyhow::Result<f64> {
     Ok(share)
 }
 
-fn measure(args: &ScaleArgs, own: &dyn OwnCluster, quota: Option<&Quota>) -> anyhow::Result<Work> {
-    let cluster = Cluster::open(&own.config(), &[])?;
+fn measure(args: &ScaleArgs, own: &LocalCluster, quota: Option<&Quota>) -> anyhow::Result<Work> {
+    let cluster = Cluster::open(&own.config(1), &[])?;
     tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(async {
         let clients = if quota.is_some() { CLIENTS_WITH_QUOTA } else { CLIENTS };
         let sale = orders::Sale::prepare(&cluster, args.orders, clients).await?;
         if let Some(quota) = quota {
-            quota.limit(&own.pids())?;
+            let pids: Vec<u32> = (1..=own.size()).filter_map(|node| own.pid(node)).collect();
+            quota.limit(&pids)?;
         }
         sale.run().await
     })

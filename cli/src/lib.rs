@@ -12,6 +12,7 @@ mod connection;
 mod context;
 mod dev;
 mod doctor;
+pub mod launcher;
 mod queue;
 mod serve;
 mod terminal;
@@ -22,13 +23,15 @@ use std::process::ExitCode;
 
 use clap::{Parser, Subcommand};
 
+pub use terminal::exit;
+
 const ABOUT: &str = "A ticketing cluster in one binary: seats are never sold twice.";
 
 /// build.rs finds the commit.
-const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), " (", env!("BOXOFFICE_COMMIT"), ")");
+pub const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), " (", env!("BOXOFFICE_COMMIT"), ")");
 
 #[derive(Parser)]
-#[command(name = "boxoffice", bin_name = "boxoffice", version = VERSION, about = ABOUT, after_help = terminal::exit::EXIT_CODES)]
+#[command(name = "boxoffice", bin_name = "boxoffice", version = VERSION, about = ABOUT, after_help = exit::EXIT_CODES)]
 struct Cli {
     #[command(subcommand)]
     command: Command,
@@ -65,11 +68,6 @@ enum Command {
     /// Create a cluster, show its status, add and remove nodes.
     #[command(subcommand)]
     Cluster(cluster::ClusterCommand),
-    /// Benchmark a cluster.
-    #[command(after_help = "Example:\n  boxoffice bench book --config node.toml --seats 50000 --clients 64,256")]
-    Bench(boxoffice_bench::BenchArgs),
-    /// Simulate an on-sale with millions of people, and check its result.
-    Rush(boxoffice_bench::rush::RushArgs),
     /// Print the OpenAPI document of this build.
     #[command(after_help = "Example:\n  boxoffice openapi > openapi.json")]
     Openapi,
@@ -111,7 +109,7 @@ enum Command {
     /// Print a manual page.
     Man(completions::ManArgs),
     /// Explain the exit codes.
-    #[command(after_help = terminal::exit::EXIT_CODES)]
+    #[command(after_help = exit::EXIT_CODES)]
     ExitCodes,
     /// Print the version of this build, and its commit.
     #[command(after_help = "Example:\n  boxoffice version")]
@@ -121,11 +119,8 @@ enum Command {
 /// Runs the command that the arguments name, and returns its exit code.
 pub fn main() -> ExitCode {
     boxoffice_node::process::permissions::create_privately();
-    terminal::exit::on_failed_output();
+    exit::on_failed_output();
     let cli = Cli::parse();
-    if cfg!(debug_assertions) && matches!(cli.command, Command::Bench(_) | Command::Rush(_)) {
-        eprintln!("warning: this build is not optimised and is many times slower; to measure, use `cargo run --release`");
-    }
     let is_server = matches!(cli.command, Command::Dev(_) | Command::Serve(_) | Command::SandboxProvider(_));
     if matches!(cli.command, Command::Secret | Command::Token(_)) {
         boxoffice_node::process::permissions::print_privately();
@@ -143,8 +138,6 @@ pub fn main() -> ExitCode {
         Command::Top(args) => cluster::top::run(&args),
         Command::Replay(args) => cluster::replay::run(&args),
         Command::Cluster(command) => cluster::run(command),
-        Command::Bench(args) => boxoffice_bench::run(&args, dev::scale::start),
-        Command::Rush(args) => dev::rush::run(&args),
         Command::Openapi => openapi(),
         Command::Backup(command) => backup::run(command),
         Command::Archive(command) => archive::run(command),
@@ -159,10 +152,10 @@ pub fn main() -> ExitCode {
         Command::Context(command) => context::run(command),
         Command::Completions(args) => completions::completions(&args),
         Command::Man(args) => completions::man(&args),
-        Command::ExitCodes => print_line(terminal::exit::EXIT_CODES),
+        Command::ExitCodes => print_line(exit::EXIT_CODES),
         Command::Version => print_line(&format!("boxoffice {VERSION}")),
     };
-    terminal::exit::report(result, is_server)
+    exit::report(result, is_server)
 }
 
 fn print_line(text: &str) -> anyhow::Result<ExitCode> {

@@ -89,7 +89,7 @@ async fn freeze(corpus: &Path) {
     shipped(&cluster).await;
     drop(cluster);
     fs::write(corpus.join("responses.json"), format!("{frozen:#}\n")).expect("it is written");
-    tar("-czf", corpus, folder.path(), &["--exclude=provider/log", "n1/data", "secret", "backups", "backup-key", "provider"]);
+    tar("-czf", corpus, folder.path(), &["n1", "secret", "backups", "backup-key", "provider"]);
 }
 
 /// The places at which a response differs from the frozen one. New fields are allowed.
@@ -123,7 +123,8 @@ async fn check(corpus: &Path, from_backup: bool) {
     println!("corpus {}, from its backup: {from_backup}. {ADVICE}", corpus.display());
     let frozen: Value = serde_json::from_slice(&fs::read(corpus.join("responses.json")).expect("it is there")).expect("JSON");
     let folder = tempfile::tempdir_in(binary::scratch()).expect("a folder");
-    tar("-xzf", corpus, folder.path(), &["--no-same-owner"]);
+    // The first corpus has its data one level deeper.
+    tar("-xzf", corpus, folder.path(), &["--no-same-owner", "--transform=s,^n1/data,n1,;s,^provider/data,provider,"]);
     let cluster = Cluster::prepare(options(folder.path())).expect("the configuration is written");
     cluster.provider().spawn().expect("the provider starts");
     if from_backup {

@@ -293,7 +293,7 @@ async fn both_sides_get_an_e_mail_when_an_offer_expires() {
     let _ = ada.post(&format!("/user/ticket/{ticket}/transfer"), &json!({"to": friend})).await.expect(201);
     let (bob, former) = account(&cluster, 1).await;
     people::confirm(&cluster, &bob, &new_email("bob-moved")).await;
-    std::fs::write(cluster.config(1).with_file_name("clock"), "+8d").expect("the file can be written");
+    cluster.set_clock(1, "+8d");
     let expired = shop::eventually("the e-mail to the friend", TIMEOUT, async || {
         // The node follows its clock after some seconds, and the group with its next entry, such as that of a log-in.
         let status = people::log_in(&cluster.anonymous_client(1), &email, PASSWORD).await.status;

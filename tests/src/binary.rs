@@ -1,8 +1,12 @@
 //! The binary under test. It is built from this source tree with the profile of the tests, and has crash points that the environment can
 //! arm.
 
+use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
+use std::process::Command;
 use std::sync::OnceLock;
+
+use boxoffice::launcher::process::Program;
 
 /// The binary's name: `src/bin/boxoffice_under_test.rs`.
 const NAME: &str = "boxoffice_under_test";
@@ -17,6 +21,18 @@ pub fn boxoffice() -> &'static Path {
         let given = std::env::var_os("BOXOFFICE_BIN").or_else(|| std::env::var_os(format!("CARGO_BIN_EXE_{NAME}")));
         given.expect("run the tests with cargo test, or set BOXOFFICE_BIN").into()
     })
+}
+
+/// The binary for the launcher. Its processes are killed with the test run.
+pub(crate) fn program() -> Program {
+    Program { path: boxoffice().into(), spawn: crate::process::spawn }
+}
+
+/// A command that runs `boxoffice-bench`. The binary under test is that program if it is called by that name, which saves linking another.
+pub fn bench() -> Command {
+    let mut command = Command::new(std::env::var_os(format!("CARGO_BIN_EXE_{NAME}")).unwrap_or_else(|| boxoffice().into()));
+    command.arg0("boxoffice-bench").env("BOXOFFICE_BIN", boxoffice());
+    command
 }
 
 /// The root of the source tree.

@@ -1,61 +1,44 @@
-//! A cluster of real `boxoffice serve` processes. Each has its own port, data folder and log file.
+//! A cluster of real `boxoffice serve` processes. It adds faults, wrong clocks and clients to the launcher's [`LocalCluster`].
 
-mod bootstrap;
-mod crash;
 mod emails;
 mod growth;
 mod options;
 
-use std::fs::{self, File};
-use std::io::Read;
+use std::collections::BTreeSet;
+use std::fs;
+use std::ops::Deref;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex};
+use std::process::Command;
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, bail, ensure};
+use anyhow::{bail, ensure};
+use boxoffice::launcher::process::Program;
+use boxoffice::launcher::{LocalCluster, Plan};
 use boxoffice_bench::booking::load::Buyer;
 use boxoffice_bench::setup;
-use boxoffice_cluster_config::beacon::Beacon;
-use boxoffice_cluster_config::changes::Webhooks;
-use boxoffice_cluster_config::file::{Config, Member, Threads, TicketKeys};
 use boxoffice_cluster_config::groups::{GroupCounts, Shard};
-use boxoffice_cluster_config::ids::{ClusterName, NodeId};
-use boxoffice_cluster_config::payment::Payment;
 use boxoffice_ledger::command::Role;
-use boxoffice_ledger::ids::{EventId, Hex, UserId};
-use boxoffice_tls::issue::Folder;
+use boxoffice_ledger::ids::{EventId, UserId};
+use parking_lot::Mutex;
 
 use crate::budget::{Load, Permit, permit};
-use crate::certificates::{self, url};
 use crate::http::Client;
-use crate::ports::ports_of;
+use crate::ports::free_ports;
 use crate::process::{self, Signal};
 use crate::provider::Provider;
 pub use crate::requirements::{has_program, skip};
-use crate::{binary, drand, faketime, readiness, shop};
+use crate::{binary, faketime, shop};
 pub use options::Options;
 
-/// The timeout until a node is ready, on a busy machine with an unoptimised build.
+/// The timeout of anything that a node does, on a busy machine with an unoptimised build.
 const READY_TIMEOUT: Duration = Duration::from_secs(120);
-
-/// The name of every test cluster.
-const NAME: &str = "test";
-
-struct Node {
-    folder: PathBuf,
-    http: u16,
-    peer: u16,
-    child: Mutex<Option<Child>>,
-    /// Whether it runs a newer build after its next start.
-    is_newer: AtomicBool,
-}
 
 /// A running cluster. Dropping it stops its processes, and removes its files unless the test fails.
 pub struct Cluster {
-    folder: PathBuf,
-    nodes: Vec<Node>,
+    local: LocalCluster,
+    /// The nodes that run a newer build after their next start.
+    newer: Mutex<BTreeSet<u64>>,
     options: Options,
     rights: setup::Cluster,
     provider: Provider,
@@ -78,7 +61,7 @@ impl Cluster {
     fn start_once(options: Options) -> anyhow::Result<Self> {
         let cluster = Self::prepare(options)?;
         cluster.provider.spawn()?;
-        for node in 1..=cluster.options.nodes {
+        for node in 1..=cluster.size() {
             cluster.spawn(node)?;
         }
         cluster.bootstrap()?;
@@ -93,70 +76,31 @@ impl Cluster {
             Some(folder) => folder.clone(),
             None => tempfile::Builder::new().prefix("cluster-").tempdir_in(binary::scratch())?.keep(),
         };
-        fs::create_dir_all(&folder)?;
         if options.is_shared {
             process::remove_at_exit(folder.clone());
         }
-        let secret_file = options.secret.clone().unwrap_or_else(|| folder.join("secret"));
-        let ports = ports_of(&folder, 2 * options.nodes as usize + 1)?;
-        create_secret(&secret_file)?;
-        let address = |place: u64| format!("127.0.0.1:{}", ports[place as usize]);
-        let members: Vec<Member> = (1..=options.nodes)
-            .zip(Shard::all(options.shards).cycle().skip(options.first_shard as usize - 1))
-            .map(|(node, shard)| Member {
-                node: NodeId(node),
-                peer: address(2 * node - 1),
-                http: url(options.https, &address(2 * node - 2)),
-                shard,
-            })
-            .collect();
-        let hooks = members.iter().map(|member| format!("{}/payment/webhook", member.http)).collect();
-        let provider = Provider::prepare(&folder.join("provider"), &address(2 * options.nodes), hooks)?;
-        let mut nodes = Vec::new();
-        for node in 1..=options.nodes {
-            let (own, http, peer) = (folder.join(format!("n{node}")), ports[2 * node as usize - 2], ports[2 * node as usize - 1]);
-            fs::create_dir_all(&own)?;
-            let config = Config {
-                cluster: ClusterName(NAME.into()),
-                node: NodeId(node),
-                data_dir: own.join("data"),
-                http: address(2 * node - 2),
-                peer: address(2 * node - 1),
-                probes: None,
-                secret_file: secret_file.clone(),
-                public_url: None,
-                members: members.clone(),
-                groups: options.groups,
-                limits: options.limits.clone(),
-                raft: options.raft.clone(),
-                // Several nodes share this machine.
-                threads: Threads { http: 1, consensus: 1 },
-                payment: match options.takes_payments {
-                    true => Payment { authentication_timeout_s: options.authentication_timeout_s, ..provider.payment() },
-                    false => Payment::default(),
-                },
-                mail: emails::settings(&folder, options.smtp.clone()),
-                allowed_origins: Vec::new(),
-                site: Default::default(),
-                media: options.media.clone(),
-                backup: options.backup.clone(),
-                tickets: TicketKeys::default(),
-                archive: options.archive,
-                accounts: options.accounts,
-                changes: options.changes,
-                webhooks: Webhooks { allow_private: true },
-                beacon: Beacon { endpoints: drand::endpoints(), public_key: Some(drand::public_key()) },
-                tls: certificates::of_node(&folder.join("certificates"), NAME, node, options.https)?,
-            };
-            fs::write(own.join("config.toml"), toml::to_string(&config)?)?;
-            nodes.push(Node { folder: own, http, peer, child: Mutex::new(None), is_newer: AtomicBool::new(false) });
+        let nodes = options.nodes as usize;
+        let plan = Plan {
+            program: binary::program(),
+            name: "test",
+            shards: Shard::all(options.shards).cycle().skip(options.first_shard as usize - 1).take(nodes).collect(),
+            ports: free_ports(2 * nodes + 1)?,
+            https: options.https,
+        };
+        let local = LocalCluster::prepare(&folder, plan, |config| options.apply(config))?;
+        let provider = Provider::new(Arc::clone(&local.provider))?;
+        let rights = setup::Cluster::open(&local.config(1), &[format!("http://{}", local.settings(1).http)])?;
+        let cluster = Self { local, newer: Mutex::default(), options, rights, provider, _permit: permit };
+        for (node, offset) in (1..).zip(&cluster.options.clocks).filter(|(_, offset)| !offset.is_empty()) {
+            cluster.set_clock(node, offset);
         }
-        let rights = setup::Cluster::open(&nodes[0].folder.join("config.toml"), &[format!("http://{}", address(0))])?;
-        Ok(Self { folder, nodes, options, rights, provider, _permit: permit })
+        Ok(cluster)
     }
 
-    pub fn size(&self) -> u64 {
-        self.options.nodes
+    /// Creates the cluster from its running nodes, unless it exists.
+    pub fn bootstrap(&self) -> anyhow::Result<()> {
+        // The node checks the token against its own clock.
+        self.bootstrap_with(self.command_with_clock(1, binary::boxoffice()))
     }
 
     pub fn groups(&self) -> GroupCounts {
@@ -168,19 +112,9 @@ impl Cluster {
         &self.provider
     }
 
-    /// The base URL of a node. Nodes count from 1.
-    pub fn url(&self, node: u64) -> String {
-        url(self.options.https, &self.address(node))
-    }
-
     /// `host:port` of a node for other nodes.
     pub fn peer_address(&self, node: u64) -> String {
-        format!("127.0.0.1:{}", self.node(node).peer)
-    }
-
-    /// The folder with the CA and the nodes' certificates.
-    pub fn certificates(&self) -> Folder {
-        Folder::at(self.folder.join("certificates"), NAME)
+        self.settings(node).peer.clone()
     }
 
     /// A client of a node without a token. It trusts the cluster's CA.
@@ -193,25 +127,22 @@ impl Cluster {
 
     /// `host:port` of a node for clients.
     pub fn address(&self, node: u64) -> String {
-        format!("127.0.0.1:{}", self.node(node).http)
-    }
-
-    /// A node's configuration file.
-    pub fn config(&self, node: u64) -> PathBuf {
-        self.node(node).folder.join("config.toml")
+        self.settings(node).http.clone()
     }
 
     /// A node's log.
     pub fn log(&self, node: u64) -> String {
-        fs::read_to_string(self.node(node).folder.join("log")).unwrap_or_default()
+        self.process(node).log()
+    }
+
+    /// Changes the offset of a clock that [`Options::clocks`] lists.
+    pub fn set_clock(&self, node: u64, offset: &str) {
+        fs::write(self.clock_file(node), offset).expect("the file can be written");
     }
 
     /// Corrects the clocks that were wrong at the start.
-    ///
-    /// # Panics
-    /// When a file cannot be written.
     pub fn correct_clocks(&self) {
-        self.nodes.iter().for_each(|node| fs::write(node.folder.join("clock"), "+0").expect("the file can be written"));
+        (1..=self.size()).filter(|node| self.clock_file(*node).exists()).for_each(|node| self.set_clock(node, "+0"));
     }
 
     /// The token of a new account id with this role. The account does not exist, which is sufficient for booking.
@@ -253,20 +184,12 @@ impl Cluster {
         self.options.groups.of_user_slot(user.slot().number()).0
     }
 
-    /// Kills a node with SIGKILL.
-    pub fn kill(&self, node: u64) {
-        if let Some(mut child) = self.take(node) {
-            process::signal(&child, Signal::Kill);
-            let _ = child.wait();
-        }
-    }
-
     /// Stops a node with SIGTERM, and waits for its end.
     ///
     /// # Errors
     /// When it does not stop in time, or exits with an error.
     pub fn stop(&self, node: u64) -> anyhow::Result<()> {
-        let Some(mut child) = self.take(node) else { return Ok(()) };
+        let Some(mut child) = self.process(node).child().take() else { return Ok(()) };
         process::signal(&child, Signal::Terminate);
         let since = Instant::now();
         while since.elapsed() < READY_TIMEOUT {
@@ -282,14 +205,20 @@ impl Cluster {
 
     /// Sends a signal to a node, if it runs.
     pub fn signal(&self, node: u64, signal: Signal) {
-        if let Some(child) = lock(&self.node(node).child).as_ref() {
+        if let Some(child) = self.process(node).child().as_ref() {
             process::signal(child, signal);
         }
     }
 
-    /// The process id of a running node.
-    pub fn pid(&self, node: u64) -> Option<u32> {
-        lock(&self.node(node).child).as_ref().map(Child::id)
+    /// Arms a crash point. Only the next node that reaches it crashes there.
+    pub fn arm(&self, point: &str) -> anyhow::Result<()> {
+        ensure!(self.options.can_be_armed, "crash points are not enabled for this cluster");
+        Ok(fs::write(self.dir.join("crash"), point)?)
+    }
+
+    /// Whether a node has exited by itself. It no longer counts as running then.
+    pub fn has_died(&self, node: u64) -> bool {
+        self.process(node).reap().is_some()
     }
 
     /// Starts a stopped node.
@@ -304,50 +233,18 @@ impl Cluster {
 
     /// Like [`Cluster::spawn_to_crash`], with another build of `boxoffice`.
     pub fn spawn_program(&self, node: u64, program: &Path, point: Option<&str>) -> anyhow::Result<()> {
-        let folder = &self.node(node).folder;
-        let log = File::options().create(true).append(true).open(folder.join("log"))?;
-        let mut command = Command::new(program);
-        command.arg("serve").arg("--config").arg(folder.join("config.toml"));
-        command.stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log).env("NO_COLOR", "1");
+        let mut command = self.command_with_clock(node, program);
         command.env("BOXOFFICE_PLANTED", self.options.planted);
         command.envs(self.options.environment.iter().cloned());
-        if self.node(node).is_newer.load(Ordering::Relaxed) {
+        if self.newer.lock().contains(&node) {
             command.env("BOXOFFICE_NEXT_LEVEL", "1");
         }
         if let Some(point) = point {
             command.env("BOXOFFICE_CRASH", point);
         } else if self.options.can_be_armed {
-            command.env("BOXOFFICE_CRASH", format!("@{}", self.folder.join("crash").display()));
+            command.env("BOXOFFICE_CRASH", format!("@{}", self.dir.join("crash").display()));
         }
-        if let Some(offset) = self.options.clocks.get(node as usize - 1).filter(|offset| !offset.is_empty()) {
-            let file = folder.join("clock");
-            if !file.exists() {
-                fs::write(&file, offset)?;
-            }
-            faketime::with_offset(&mut command, &file);
-        }
-        *lock(&self.node(node).child) = Some(process::spawn(command).context("cannot start a node")?);
-        Ok(())
-    }
-
-    /// Waits until every running node is ready.
-    ///
-    /// # Errors
-    /// When a node exits or takes too long.
-    pub fn wait_ready(&self) -> anyhow::Result<()> {
-        let since = Instant::now();
-        for node in 1..=self.options.nodes {
-            while self.is_running(node)? && !self.is_ready(node) {
-                ensure!(since.elapsed() < READY_TIMEOUT, "node {node} is not ready:\n{}", tail(&self.log(node)));
-                std::thread::sleep(Duration::from_millis(20));
-            }
-        }
-        Ok(())
-    }
-
-    /// Whether a node reports that it is ready.
-    pub fn is_ready(&self, node: u64) -> bool {
-        if self.options.https { readiness::over_tls(self.anonymous_client(node)) } else { readiness::at(self.node(node).http) }
+        self.start_node_with(node, command)
     }
 
     /// Waits until a group has a leader, according to the running nodes. Returns the node.
@@ -357,7 +254,7 @@ impl Cluster {
     pub async fn leader(&self, group: u32) -> anyhow::Result<u64> {
         let since = Instant::now();
         loop {
-            for node in 1..=self.options.nodes {
+            for node in 1..=self.size() {
                 if self.pid(node).is_some()
                     && let Ok(status) = self.client(node, Role::Operator).try_get("/status").await
                     && status.status == 200
@@ -371,61 +268,44 @@ impl Cluster {
         }
     }
 
-    fn is_running(&self, node: u64) -> anyhow::Result<bool> {
-        match lock(&self.node(node).child).as_mut() {
-            None => Ok(false),
-            Some(child) => match child.try_wait()? {
-                None => Ok(true),
-                Some(status) => bail!("node {node} exited with {status}:\n{}", tail(&self.log(node))),
-            },
+    /// A command that runs with the clock of a node.
+    fn command_with_clock(&self, node: u64, program: &Path) -> Command {
+        let mut command = Program::at(program.into()).command();
+        if self.clock_file(node).exists() {
+            faketime::with_offset(&mut command, &self.clock_file(node));
         }
+        command
     }
 
-    fn node(&self, node: u64) -> &Node {
-        &self.nodes[node as usize - 1]
+    fn clock_file(&self, node: u64) -> PathBuf {
+        self.config(node).with_extension("clock")
     }
+}
 
-    fn take(&self, node: u64) -> Option<Child> {
-        lock(&self.node(node).child).take()
+impl Deref for Cluster {
+    type Target = LocalCluster;
+
+    fn deref(&self) -> &LocalCluster {
+        &self.local
     }
 }
 
 impl Drop for Cluster {
     fn drop(&mut self) {
-        for node in 1..=self.options.nodes {
+        for node in 1..=self.size() {
             self.kill(node);
         }
         self.provider.kill();
         let has_bug = |log: String| ["panicked at", "a group of another shard was expected"].iter().any(|sign| log.contains(sign));
-        let panicked = (1..=self.options.nodes).filter(|&node| has_bug(self.log(node))).collect::<Vec<_>>();
+        let panicked = (1..=self.size()).filter(|&node| has_bug(self.log(node))).collect::<Vec<_>>();
         if std::thread::panicking() {
-            eprintln!("the nodes' files are kept in {}", self.folder.display());
-            (1..=self.options.nodes).for_each(|node| eprintln!("the end of node {node}'s log:\n{}", tail(&self.log(node))));
+            eprintln!("the nodes' files are kept in {}", self.dir.display());
+            (1..=self.size()).for_each(|node| eprintln!("{}", self.process(node).end_of_log()));
         } else {
-            assert!(panicked.is_empty(), "nodes {panicked:?} reported a bug: see their logs in {}", self.folder.display());
+            assert!(panicked.is_empty(), "nodes {panicked:?} reported a bug: see their logs in {}", self.dir.display());
             if self.options.folder.is_none() {
-                let _ = fs::remove_dir_all(&self.folder);
+                let _ = fs::remove_dir_all(&self.dir);
             }
         }
     }
-}
-
-/// Writes a random secret, unless the file exists.
-fn create_secret(file: &Path) -> std::io::Result<()> {
-    if file.exists() {
-        return Ok(());
-    }
-    let mut entropy = [0_u8; 32];
-    File::open("/dev/urandom")?.read_exact(&mut entropy)?;
-    fs::write(file, Hex(&entropy).to_string())
-}
-
-/// The last lines of a log.
-fn tail(log: &str) -> String {
-    let lines: Vec<&str> = log.lines().collect();
-    lines[lines.len().saturating_sub(30)..].join("\n")
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> std::sync::MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(std::sync::PoisonError::into_inner)
 }

@@ -6,14 +6,14 @@
 //!  shop, queue       the product's API calls, in one place
 //!  check             the comparisons of replicas
 //!      |
-//!  cluster, http     configurations, processes, ports; a small client
+//!  cluster, http     what tests add to the launcher of `dev`; a small client
 //!  provider          the sandbox provider that takes a cluster's payments
 //!  fuzz              every decoder of untrusted bytes as one function, and mutated inputs for them
 //!  receiver, drand   HTTP servers: one records webhooks, one has random values for the draws of queues
 //!  budget            limits how many tests run processes concurrently
 //!      |
 //!  sim               whole clusters in one thread, reproducible by seed, for bin/simulate
-//!  binary, process, ports, certificates, readiness   the binary under test, signals, ports, TLS, readiness checks
+//!  binary, process   the binary under test, signals
 //! ```
 
 pub mod binary;
@@ -27,14 +27,12 @@ pub mod hooks;
 pub mod http;
 pub mod moto;
 pub mod people;
-pub mod ports;
 pub mod process;
 pub mod provider;
 pub mod queue;
 pub mod receiver;
+pub mod requirements;
 pub mod shop;
 pub mod sim;
 
-mod certificates;
-mod readiness;
-pub mod requirements;
+pub use jepsen::ports;

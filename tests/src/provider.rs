@@ -1,77 +1,37 @@
 //! A sandbox provider in a separate process: start, kill, set faults, read its ledger.
 
-use std::fs::{self, File};
-use std::io::Read;
-use std::net::TcpStream;
+use std::ops::Deref;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
-use std::sync::Mutex;
-use std::time::{Duration, Instant};
+use std::sync::Arc;
+use std::time::Duration;
 
-use anyhow::{Context, ensure};
-use boxoffice_cluster_config::payment::{Payment, ProviderKind};
-use boxoffice_ledger::ids::Hex;
+use boxoffice::launcher::provider::Provider as LocalProvider;
+use boxoffice_node::process::secret;
 use serde_json::Value;
 
 use crate::binary;
 use crate::http::{Client, Reply};
 use crate::ports::free_ports;
-use crate::process::{self, Signal};
 
-/// The timeout until it listens, on a busy machine with an unoptimised build.
-const READY_TIMEOUT: Duration = Duration::from_secs(60);
-
-/// A sandbox provider. Dropping it kills the process.
+/// The launcher's provider, with a client of its API.
 pub struct Provider {
-    folder: PathBuf,
-    address: String,
-    webhooks: Vec<String>,
+    local: Arc<LocalProvider>,
     key: String,
     webhook_secret: String,
-    child: Mutex<Option<Child>>,
 }
 
 impl Provider {
-    /// Writes its secrets into a folder, unless they exist, but starts no process. It will listen on `address` and send events to
-    /// `webhooks`.
-    pub fn prepare(folder: &Path, address: &str, webhooks: Vec<String>) -> anyhow::Result<Self> {
-        fs::create_dir_all(folder)?;
-        let secret = |name: &str| -> anyhow::Result<String> {
-            if let Ok(known) = fs::read_to_string(folder.join(name)) {
-                return Ok(known);
-            }
-            let mut entropy = [0_u8; 16];
-            File::open("/dev/urandom")?.read_exact(&mut entropy)?;
-            let text = Hex(&entropy).to_string();
-            fs::write(folder.join(name), &text)?;
-            Ok(text)
-        };
-        let (key, webhook_secret) = (secret("key")?, secret("webhook-secret")?);
-        Ok(Self { folder: folder.to_owned(), address: address.to_owned(), webhooks, key, webhook_secret, child: Mutex::new(None) })
+    pub(crate) fn new(local: Arc<LocalProvider>) -> anyhow::Result<Self> {
+        let key = secret::read_text(&local.key_file())?;
+        let webhook_secret = secret::read_text(&local.webhook_secret_file())?;
+        Ok(Self { local, key, webhook_secret })
     }
 
-    /// Starts a provider in this folder, on a free port.
+    /// Starts a provider without a cluster in this folder. Dropping it kills the process.
     pub fn start(folder: &Path, webhooks: Vec<String>) -> anyhow::Result<Self> {
-        let provider = Self::prepare(folder, &format!("127.0.0.1:{}", free_ports(1)?[0]), webhooks)?;
-        provider.spawn()?;
-        Ok(provider)
-    }
-
-    /// The payment section of a node's configuration.
-    pub fn payment(&self) -> Payment {
-        Payment {
-            provider: ProviderKind::Sandbox,
-            base_url: Some(self.url()),
-            key_file: Some(self.folder.join("key")),
-            webhook_secret_files: vec![self.folder.join("webhook-secret")],
-            publishable_key: Some("pk_test_sandbox".into()),
-            ..Payment::default()
-        }
-    }
-
-    /// Its base URL.
-    pub fn url(&self) -> String {
-        format!("http://{}", self.address)
+        let local = LocalProvider::prepare(binary::program(), folder, free_ports(1)?[0], webhooks)?;
+        local.spawn()?;
+        Self::new(Arc::new(local))
     }
 
     /// The key for its API.
@@ -84,39 +44,14 @@ impl Provider {
         &self.webhook_secret
     }
 
-    /// Starts the process and waits until it listens.
-    pub fn spawn(&self) -> anyhow::Result<()> {
-        let log = File::options().create(true).append(true).open(self.folder.join("log"))?;
-        let mut command = Command::new(binary::boxoffice());
-        command.arg("sandbox-provider").arg("--listen").arg(&self.address).arg("--data-dir").arg(self.folder.join("data"));
-        command.arg("--key-file").arg(self.folder.join("key"));
-        command.arg("--webhook-secret-file").arg(self.folder.join("webhook-secret"));
-        for url in &self.webhooks {
-            command.arg("--webhook").arg(url);
-        }
-        command.stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log).env("NO_COLOR", "1");
-        let mut child = process::spawn(command).context("cannot start the sandbox provider")?;
-        let since = Instant::now();
-        while TcpStream::connect(&self.address).is_err() {
-            let over = child.try_wait()?.is_some() || since.elapsed() > READY_TIMEOUT;
-            ensure!(!over, "the sandbox provider does not start: {}", fs::read_to_string(self.folder.join("log")).unwrap_or_default());
-            std::thread::sleep(Duration::from_millis(5));
-        }
-        *self.child() = Some(child);
-        Ok(())
-    }
-
     /// Kills the process with SIGKILL.
     pub fn kill(&self) {
-        if let Some(mut child) = self.child().take() {
-            process::signal(&child, Signal::Kill);
-            let _ = child.wait();
-        }
+        self.process.kill();
     }
 
     /// The path of its journal.
     pub fn journal(&self) -> PathBuf {
-        self.folder.join("data/journal")
+        self.folder.join("journal")
     }
 
     /// A client with its key.
@@ -164,14 +99,12 @@ impl Provider {
         let body = if accepts { "decision=accept" } else { "decision=decline" };
         Client::at(url).send(http.post(url).body(body)).await.expect("the page responds")
     }
-
-    fn child(&self) -> std::sync::MutexGuard<'_, Option<Child>> {
-        self.child.lock().unwrap_or_else(std::sync::PoisonError::into_inner)
-    }
 }
 
-impl Drop for Provider {
-    fn drop(&mut self) {
-        self.kill();
+impl Deref for Provider {
+    type Target = LocalProvider;
+
+    fn deref(&self) -> &LocalProvider {
+        &self.local
     }
 }

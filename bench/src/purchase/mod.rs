@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::Context;
 use boxoffice_api::client::Client;
+use boxoffice_cluster_config::payment::RateLimits;
 use boxoffice_ledger::command::Role;
 use boxoffice_node::new_id;
 use boxoffice_node::process::secret;
@@ -21,7 +22,6 @@ use crate::Output;
 use crate::mail_server::{Behaviour, MailServer};
 use crate::provider::Sandbox;
 use crate::scale::work::Sample;
-use crate::scale::{Setup, Start};
 use crate::setup::{self, Cluster};
 use visit::Browser;
 
@@ -83,7 +83,7 @@ impl Sale {
 }
 
 /// Prints the result. Returns false if a good card failed, a card exceeded its limit, or money or an e-mail is missing.
-pub(crate) fn run(args: &PurchaseArgs, start: Start) -> anyhow::Result<bool> {
+pub(crate) fn run(args: &PurchaseArgs) -> anyhow::Result<bool> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     let listen = |address: &str| {
         let behaviour = Behaviour { latency: Duration::from_millis(args.mail_ms), ..Behaviour::default() };
@@ -95,8 +95,15 @@ pub(crate) fn run(args: &PurchaseArgs, start: Start) -> anyhow::Result<bool> {
         runtime.block_on(measure(args, config, &listen(&format!("{}:{}", server.host, server.port))?))?
     } else {
         let (mail, dir) = (listen("127.0.0.1:0")?, std::env::temp_dir().join(format!("boxoffice-purchase-{:x}", new_id::entropy() as u64)));
-        let own = start(&dir, Setup { shards: 1, smtp: Some(mail.address), has_stripe_limits: args.stripe_limits });
-        let report = own.and_then(|own| runtime.block_on(measure(args, &own.config(), &mail)));
+        let own = crate::local::for_benchmark(&dir, 1, |config| {
+            config.mail.smtp = Some(format!("smtp://{}", mail.address));
+            config.mail.from = Some("tickets@example.net".into());
+            if args.stripe_limits {
+                config.payment.requests_per_second = RateLimits::STRIPE.account;
+                config.payment.endpoint_requests_per_second = RateLimits::STRIPE.endpoint;
+            }
+        });
+        let report = own.and_then(|own| runtime.block_on(measure(args, &own.config(1), &mail)));
         let report = report.with_context(|| format!("the cluster's files are kept in {}", dir.display()))?;
         std::fs::remove_dir_all(&dir).map(|()| report)?
     };

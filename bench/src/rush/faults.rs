@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
+use boxoffice::launcher::LocalCluster;
 use tokio::task::spawn_blocking;
 use tokio::time::sleep;
 
@@ -76,6 +77,18 @@ pub trait Machines: Send + Sync {
     /// # Errors
     /// When it could not be started.
     fn start(&self, node: u64) -> anyhow::Result<()>;
+}
+
+impl Machines for LocalCluster {
+    fn kill(&self, node: u64) -> anyhow::Result<()> {
+        ensure!(self.pid(node).is_some(), "node {node} is not running");
+        self.process(node).kill();
+        Ok(())
+    }
+
+    fn start(&self, node: u64) -> anyhow::Result<()> {
+        self.start_node(node)
+    }
 }
 
 /// A program that kills and starts nodes. It is called with `kill` or `start`, and the number of the node.

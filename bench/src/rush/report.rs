@@ -13,10 +13,7 @@ use super::preparation::Sale;
 use super::screen::clock;
 use super::tally::{Figures, KINDS, Kind, ToutTally};
 use super::timeline::{Mark, Second};
-use crate::EXIT_VIOLATION;
-
-/// The exit code when there was no violation, but not everything could be checked.
-const EXIT_INCOMPLETE: u8 = 9;
+use boxoffice::exit;
 
 const STYLE: &str = "
 :root { color-scheme: light dark }
@@ -88,7 +85,7 @@ impl Outcome {
         if self.checks.iter().all(Check::is_passed) {
             return ExitCode::SUCCESS;
         }
-        ExitCode::from(if self.checks.iter().any(|check| check.violated > 0) { EXIT_VIOLATION } else { EXIT_INCOMPLETE })
+        ExitCode::from(if self.checks.iter().any(|check| check.violated > 0) { exit::VIOLATION } else { exit::INCOMPLETE })
     }
 
     fn took(&self) -> f64 {

@@ -72,14 +72,11 @@ pub async fn run(args: &BootstrapArgs) -> anyhow::Result<ExitCode> {
 }
 
 /// Tries for a few seconds to create the cluster.
-///
-/// # Errors
-/// As [`Client::bootstrap`].
-pub async fn try_bootstrap(client: &Client) -> Result<Bootstrapped, ClientError> {
+async fn try_bootstrap(client: &Client) -> Result<Bootstrapped, ClientError> {
     tokio::time::timeout(ROUND_MAX, client.bootstrap()).await.unwrap_or(Err(ClientError::Unknown))
 }
 
 /// Whether another try may succeed, because nodes may still be starting.
-pub fn is_temporary(error: &ClientError) -> bool {
+fn is_temporary(error: &ClientError) -> bool {
     matches!(error, ClientError::Unavailable(_) | ClientError::Unknown | ClientError::Refused { status: 429 | 503, .. })
 }

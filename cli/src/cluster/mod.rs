@@ -1,7 +1,7 @@
 //! `boxoffice cluster`: creates a cluster, shows its status, adds and removes nodes.
 
 mod add;
-pub mod bootstrap;
+mod bootstrap;
 mod cert;
 pub mod check;
 pub mod coverage;

@@ -17,6 +17,7 @@ pub use crowd::Crowd;
 use shows::{Plan, Programme, Show, Venue};
 
 use boxoffice_node::new_id;
+use boxoffice_node::process::stderr;
 
 /// Venues or events that are created at the same time.
 const CONCURRENCY: usize = 4;
@@ -27,14 +28,15 @@ pub struct DemoEvent {
     pub name: String,
     /// The capacity of its venue.
     pub seats: u64,
+    /// The share of its seats that simulated buyers take at once. 0 if an earlier start created it.
+    pub percent_to_sell: usize,
 }
 
-/// Creates the demo's events, unless an earlier start did, and buys tickets for some of them. The prices of the first one
-/// follow demand.
+/// Creates the demo's events, unless an earlier start did. The prices of the first one follow demand.
 ///
 /// # Errors
 /// When the cluster refuses, or the list cannot be written.
-pub async fn seed(data: &Path, urls: &[String], coordinator: &str, crowd: &Crowd<'_>) -> anyhow::Result<Vec<DemoEvent>> {
+pub async fn seed(data: &Path, urls: &[String], coordinator: &str) -> anyhow::Result<Vec<DemoEvent>> {
     let list = data.join("demo-events");
     if let Ok(text) = std::fs::read_to_string(&list) {
         return text
@@ -46,14 +48,11 @@ pub async fn seed(data: &Path, urls: &[String], coordinator: &str, crowd: &Crowd
     let client = Client::new(urls.to_vec(), Some(coordinator.to_owned()))?;
     let now = Timestamp::from_microsecond(first_start_us(data)?.try_into()?)?;
     let programme = Programme::read()?;
+    stderr::print(&format!("creating {} venues with their seating plans ...", programme.venues.len()));
     let catalog = &Catalog::create(&client, &programme).await?;
-    let events = stream::iter(&programme.shows).map(|show| async move {
-        let event = catalog.create_event(show, now).await.with_context(|| format!("cannot create {}", show.name))?;
-        if show.sold_percent > 0 {
-            crowd.buy_share(&event, show.sold_percent).await.with_context(|| format!("cannot sell tickets of {}", event.name))?;
-        }
-        anyhow::Ok(event)
-    });
+    stderr::print(&format!("creating {} events ...", programme.shows.len()));
+    let events = stream::iter(&programme.shows)
+        .map(|show| async move { catalog.create_event(show, now).await.with_context(|| format!("cannot create {}", show.name)) });
     let events: Vec<DemoEvent> = events.buffered(CONCURRENCY).try_collect().await?;
     let text: String = events.iter().map(|event| format!("{}\t{}\t{}\n", event.id, event.seats, event.name)).collect();
     std::fs::write(&list, text).with_context(|| format!("cannot write {}", list.display()))?;
@@ -76,7 +75,7 @@ fn read_line(line: &str) -> Option<DemoEvent> {
     let mut fields = line.splitn(3, '\t');
     let id = fields.next()?.to_owned();
     let seats = fields.next()?.parse().ok()?;
-    Some(DemoEvent { id, seats, name: fields.next()?.to_owned() })
+    Some(DemoEvent { id, seats, percent_to_sell: 0, name: fields.next()?.to_owned() })
 }
 
 /// The venues and performers of the demo, as the cluster knows them.
@@ -127,7 +126,7 @@ impl<'a> Catalog<'a> {
         let date = format!("{} {}", show.name, show.in_days);
         let post = async |path: String, what: &str, body: Value| self.client.post(&path, &body, &key(what, &date)).await;
         let id = id_of(&post("/event".into(), "event", body).await?)?;
-        let event = DemoEvent { id, name: show.name.clone(), seats: plan.capacity };
+        let event = DemoEvent { id, name: show.name.clone(), seats: plan.capacity, percent_to_sell: show.sold_percent };
         if let Some(opens) = opens.filter(|_| show.queue) {
             crowd::seat_map(self.client, &event).await?;
             let terms = json!({"closes_at": opens - 1.minute(), "active_max": 100, "rate_max": 10, "spread_s": 5});
@@ -194,7 +193,7 @@ mod tests {
     #[test]
     fn a_line_of_the_list_reads_back() {
         let event = read_line("evt_1\t82500\tA\tname").unwrap();
-        assert_eq!(event, DemoEvent { id: "evt_1".into(), seats: 82_500, name: "A\tname".into() });
+        assert_eq!(event, DemoEvent { id: "evt_1".into(), seats: 82_500, percent_to_sell: 0, name: "A\tname".into() });
         assert_eq!(read_line("evt_1\tmany\tname"), None);
     }
 }

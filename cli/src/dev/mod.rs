@@ -1,16 +1,13 @@
 //! `boxoffice dev`: a whole cluster on this machine. Three real node processes for each shard, with their own ports and data
 //! directories, a sandbox provider for payments, and the events of the demo.
 
-mod certificates;
-pub mod cluster;
+mod cluster;
 mod demo;
-mod provider;
-pub mod rush;
 pub mod sandbox;
-pub mod scale;
 
 use std::io::{IsTerminal, Write};
 use std::path::PathBuf;
+use std::pin::pin;
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
@@ -18,12 +15,16 @@ use anyhow::{Context, bail};
 use boxoffice_api::auth::TTL_MAX;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_ledger::command::Role;
+use boxoffice_node::process::stderr;
 use clap::Args;
 
 use super::accounts::token;
+use crate::launcher::LocalCluster;
 use boxoffice_sandbox::methods::METHODS;
-use cluster::{LocalCluster, Options};
 use demo::{Crowd, DemoEvent};
+
+/// How long after its start `dev` waits for the demo's first sales. On a slow machine, they go on while the shop is open.
+const FIRST_SALES_WAIT: Duration = Duration::from_secs(12);
 
 /// Arguments.
 #[derive(Args)]
@@ -65,31 +66,34 @@ pub fn run(args: DevArgs) -> anyhow::Result<ExitCode> {
         }
         std::fs::remove_dir_all(&args.data_dir).with_context(|| format!("cannot remove {}", args.data_dir.display()))?;
     }
-    let options = Options { shards: args.shards, insecure_peers: args.insecure_peers, bench: None };
-    let mut cluster = LocalCluster::start(&args.data_dir, args.port, options)?;
-    let runtime = super::runtime(1)?;
-    let outcome = runtime.block_on(async {
-        cluster.wait_until_ready().await?;
-        let (urls, config) = (cluster.urls(), &cluster.configs[0]);
+    let cluster = cluster::start(&args)?;
+    let outcome = super::runtime(1)?.block_on(async {
+        let urls: Vec<String> = (1..=cluster.size()).map(|node| cluster.url(node)).collect();
+        let config = cluster.settings(1);
         let coordinator = token::sign(config, Role::Coordinator, None, TTL_MAX)?;
         let operator = token::sign(config, Role::Operator, None, TTL_MAX)?;
         let crowd = Crowd::new(config, &urls)?;
-        let events = if args.empty { Vec::new() } else { demo::seed(&cluster.data, &urls, &coordinator, &crowd).await? };
+        let events = if args.empty { Vec::new() } else { demo::seed(&cluster.dir, &urls, &coordinator).await? };
         let claim = claim_link(config, &urls).await?;
+        let mut first_sales = pin!(crowd.buy_shares(&events));
+        let is_selling = tokio::time::timeout_at((begun + FIRST_SALES_WAIT).into(), &mut first_sales).await.is_err();
         let (coordinator, operator, claim) = (&coordinator, &operator, claim.as_deref());
         Ready { urls: &urls, cluster: &cluster, events: &events, coordinator, operator, claim }.print(begun.elapsed(), args.verbose);
         let live = async {
+            if is_selling {
+                first_sales.await;
+                stderr::print("the demo's first tickets are sold");
+            }
             if let Some(event) = events.first() {
                 crowd.keep_buying(event).await;
             }
             std::future::pending().await
         };
         tokio::select! {
-            outcome = cluster.nodes.watch() => outcome,
+            outcome = cluster::watch(&cluster) => outcome,
             () = live => Ok(()),
         }
     });
-    cluster.nodes.stop();
     outcome.map(|()| ExitCode::SUCCESS)
 }
 
@@ -119,22 +123,19 @@ impl Ready<'_> {
 
     fn json(&self) -> String {
         use boxoffice_api::client::json_text as text;
-        let LocalCluster { data, provider, nodes: processes, .. } = self.cluster;
-        let nodes: Vec<String> = processes
-            .children
-            .iter()
-            .zip(self.urls)
-            .map(|((node, child), url)| {
-                let dir = text(&data.join(format!("n{}", node.0)).to_string_lossy());
-                format!(r#"{{"id":{},"url":{},"pid":{},"data_dir":{dir}}}"#, node.0, text(url), child.id())
-            })
-            .collect();
+        let provider = &self.cluster.provider;
+        let node = |(node, url): (u64, &String)| {
+            let dir = text(&self.cluster.data_dir(node).to_string_lossy());
+            let pid = self.cluster.pid(node).unwrap_or_default();
+            format!(r#"{{"id":{node},"url":{},"pid":{pid},"data_dir":{dir}}}"#, text(url))
+        };
+        let nodes: Vec<String> = (1..).zip(self.urls).map(node).collect();
         let event = |event: &DemoEvent| format!(r#"{{"id":{},"name":{},"seats":{}}}"#, text(&event.id), text(&event.name), event.seats);
         let events: Vec<String> = self.events.iter().map(event).collect();
         let provider = format!(
             r#"{{"url":{},"pid":{},"key_file":{}}}"#,
             text(&provider.url()),
-            processes.provider.id(),
+            provider.process.pid().unwrap_or_default(),
             text(&provider.key_file().to_string_lossy()),
         );
         let tokens = format!(r#"{{"coordinator":{},"operator":{}}}"#, text(self.coordinator), text(self.operator));
@@ -148,8 +149,8 @@ impl Ready<'_> {
     }
 
     fn for_people(&self, took: Duration, verbose: bool) -> String {
-        let (first, data) = (&self.urls[0], self.cluster.data.display());
-        let nodes = match self.cluster.configs[0].members[0].shard.count() {
+        let (first, data) = (&self.urls[0], self.cluster.dir.display());
+        let nodes = match self.cluster.settings(1).members[0].shard.count() {
             1 => "three nodes".to_owned(),
             shards => format!("{shards} shards of three nodes"),
         };
@@ -169,7 +170,7 @@ impl Ready<'_> {
     }
 
     fn details(&self) -> Vec<String> {
-        let (data, provider) = (self.cluster.data.display(), self.cluster.provider.url());
+        let (data, provider) = (self.cluster.dir.display(), self.cluster.provider.url());
         let mut lines: Vec<String> = self.urls.iter().map(|url| format!("  Node   {url}")).collect();
         lines.push(format!("  Logs   {data}/n1.log to n{}.log, provider.log", self.urls.len()));
         lines.extend(self.events.iter().map(|event| format!("  Event  {}  {}, {} seats", event.id, event.name, event.seats)));

@@ -20,6 +20,12 @@ Exit codes:
   9    a check found no violation, but could not check everything
   130  interrupted";
 
+/// The command conflicts with the state of the cluster.
+pub const CONFLICT: u8 = 4;
+/// The command was not executed.
+pub const UNAVAILABLE: u8 = 6;
+/// The command may have been executed.
+pub const OUTCOME_UNKNOWN: u8 = 7;
 /// A check found a violation.
 pub const VIOLATION: u8 = 8;
 /// A check found no violation, but could not check everything.
@@ -59,8 +65,8 @@ fn of(error: &anyhow::Error) -> ExitCode {
     let Some(error) = error.chain().find_map(|cause| cause.downcast_ref::<ClientError>()) else { return ExitCode::FAILURE };
     ExitCode::from(match error {
         ClientError::Refused { status, .. } => of_status(*status),
-        ClientError::Unavailable(_) => 6,
-        ClientError::Unknown => 7,
+        ClientError::Unavailable(_) => UNAVAILABLE,
+        ClientError::Unknown => OUTCOME_UNKNOWN,
         ClientError::Response(_) => 1,
     })
 }
@@ -68,10 +74,10 @@ fn of(error: &anyhow::Error) -> ExitCode {
 fn of_status(status: u16) -> u8 {
     match status {
         404 => 3,
-        402 | 409 | 410 | 412 => 4,
+        402 | 409 | 410 | 412 => CONFLICT,
         401 | 403 => 5,
-        429 | 503 => 6,
-        504 => 7,
+        429 | 503 => UNAVAILABLE,
+        504 => OUTCOME_UNKNOWN,
         _ => 1,
     }
 }

@@ -197,7 +197,7 @@ impl SourceCluster {
         shipped(first).await;
         (1..=3).for_each(|node| first.kill(node));
         for node in 1..=3 {
-            std::fs::remove_dir_all(first.config(node).with_file_name("data")).expect("it was there");
+            std::fs::remove_dir_all(first.data_dir(node)).expect("it was there");
         }
         Lost { cut, revision, round, last_change: shop::id(&last) }
     }
@@ -242,7 +242,7 @@ async fn a_lost_cluster_is_restored_from_its_backup() {
     // Restores the state just before the mistake into a cluster with one node.
     let second = other(1, &drill.cluster);
     let into = configs(&second);
-    drill.assert_damage_is_found(&into, &second.config(1).with_file_name("data"));
+    drill.assert_damage_is_found(&into, &second.data_dir(1));
     let restore = drill.with(&["restore", "--into", &into, "--until", &lost.cut]);
     let dry = json_of(&[&restore[..], &["--dry-run"]].concat());
     let restored = json_of(&restore);
@@ -282,7 +282,7 @@ async fn damaged_logs_of_all_nodes_are_combined_without_loss() {
         shop::buy(&buyer, &event, seat).await;
     }
     (1..=3).for_each(|node| first.kill(node));
-    let logs: Vec<PathBuf> = (1..=3).map(|node| first.config(node).with_file_name("data").join("log")).collect();
+    let logs: Vec<PathBuf> = (1..=3).map(|node| first.data_dir(node).join("log")).collect();
     let damaged = flip_apart(&logs, 20, &mut Draw::new(1)).expect("the logs are there");
     for node in 1..=3 {
         assert!(damaged[node as usize - 1] > 2, "{damaged:?}");
@@ -331,7 +331,7 @@ async fn a_backup_without_a_join_list_is_reported_as_failed() {
     let cluster = Cluster::start(Options { nodes: 1, ..Options::default() }).expect("the cluster starts");
     let queue = Queue::open(&cluster.client(1, Role::Coordinator), 4, || at_second(3600)).await;
     let _ = queue.person(cluster.anonymous_client(1), "ada").await.join().await;
-    let list = cluster.config(1).with_file_name("data").join("queues").join(&queue.event);
+    let list = cluster.data_dir(1).join("queues").join(&queue.event);
     shop::eventually("the join list on disk", TIMEOUT, async || list.metadata().ok().filter(|file| file.len() > 0)).await;
     std::fs::remove_file(list).expect("it is there");
     let operator = cluster.client(1, Role::Operator);

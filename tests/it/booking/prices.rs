@@ -220,7 +220,7 @@ async fn a_sale_with_demand_pricing_can_be_verified_and_replayed() {
     let group = cluster.group_of_event(&event).to_string();
     check::replicas_agree(&cluster).await.unwrap_or_else(|complaints| panic!("{complaints:#?}"));
     cluster.stop(3).expect("it stops when asked to");
-    let data = cluster.config(3).parent().expect("a folder").join("data").display().to_string();
+    let data = cluster.data_dir(3).display().to_string();
     let files = ["--data-dir", &data, "--config", &config(3), "-o", "json"];
     let token = cluster.new_token(Role::Operator).token;
     for node in [1, 2] {

@@ -162,8 +162,8 @@ async fn what_is_hidden_is_not_found(cluster: &Cluster) {
 
 /// A short run of `bench search`, to check that it works.
 fn measured_on_a_cluster(cluster: &Cluster) {
-    let output = Command::new(binary::boxoffice())
-        .args(["bench", "search", "--events", "300", "--rate", "50", "--seconds", "0.3", "--publish", "3", "--output", "json", "--config"])
+    let output = binary::bench()
+        .args(["search", "--events", "300", "--rate", "50", "--seconds", "0.3", "--publish", "3", "--output", "json", "--config"])
         .arg(cluster.config(1))
         .output()
         .expect("the command runs");
@@ -182,7 +182,7 @@ async fn a_missing_index_is_rebuilt(cluster: &Cluster) {
     for gone in [false, true] {
         cluster.stop(3).expect("the node stops when asked to");
         if gone {
-            fs::remove_dir_all(cluster.config(3).with_file_name("data").join("search")).expect("the index was there");
+            fs::remove_dir_all(cluster.data_dir(3).join("search")).expect("the index was there");
         }
         cluster.spawn(3).expect("the node starts again");
         cluster.wait_ready().expect("the cluster is ready again");

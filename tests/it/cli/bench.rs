@@ -1,8 +1,6 @@
 //! The commands of `boxoffice bench`: `book` sells all seats of an event, checks the result and prints machine-readable figures.
 //! `overload`, `live`, `mix` and `read` measure other loads. `scale` counts the work of each node.
 
-use std::process::Command;
-
 use boxoffice_tests::binary;
 use boxoffice_tests::budget::{Load, permit};
 use serde_json::Value;
@@ -13,8 +11,8 @@ use crate::shared::cluster;
 fn all_seats_are_sold_and_checked() {
     let _permit = permit(Load::Heavy);
     for mode in ["closed", "open"] {
-        let output = Command::new(binary::boxoffice())
-            .args(["bench", "book", "--seats", "300", "--clients", "8", "--rate", "300", "--output", "json"])
+        let output = binary::bench()
+            .args(["book", "--seats", "300", "--clients", "8", "--rate", "300", "--output", "json"])
             .args(["--mode", mode, "--config"])
             .arg(cluster().config(1))
             .output()
@@ -32,8 +30,8 @@ fn all_seats_are_sold_and_checked() {
 #[ignore = "campaign"]
 fn an_overload_is_measured() {
     let _permit = permit(Load::Heavy);
-    let output = Command::new(binary::boxoffice())
-        .args(["bench", "overload", "--seats", "5000", "--clients", "2", "--warm-up", "0", "--seconds", "1", "--rounds", "1"])
+    let output = binary::bench()
+        .args(["overload", "--seats", "5000", "--clients", "2", "--warm-up", "0", "--seconds", "1", "--rounds", "1"])
         .args(["--output", "json", "--config"])
         .arg(cluster().config(1))
         .output()
@@ -48,22 +46,8 @@ fn an_overload_is_measured() {
 #[ignore = "campaign"]
 fn pages_are_read_beside_a_bare_handler() {
     let _permit = permit(Load::Heavy);
-    let output = Command::new(binary::boxoffice())
-        .args([
-            "bench",
-            "read",
-            "--seats",
-            "500",
-            "--clients",
-            "4",
-            "--rounds",
-            "3",
-            "--duration-ms",
-            "200",
-            "--output",
-            "json",
-            "--config",
-        ])
+    let output = binary::bench()
+        .args(["read", "--seats", "500", "--clients", "4", "--rounds", "3", "--duration-ms", "200", "--output", "json", "--config"])
         .arg(cluster().config(1))
         .output()
         .expect("the command runs");
@@ -83,8 +67,8 @@ fn pages_are_read_beside_a_bare_handler() {
 fn live_maps_and_mixed_loads_are_measured() {
     let _permit = permit(Load::Heavy);
     let run = |args: &[&str]| {
-        let mut command = Command::new(binary::boxoffice());
-        command.arg("bench").args(args).args(["--output", "json", "--config"]).arg(cluster().config(1));
+        let mut command = binary::bench();
+        command.args(args).args(["--output", "json", "--config"]).arg(cluster().config(1));
         let output = command.output().expect("the command runs");
         let text = String::from_utf8_lossy(&output.stdout).into_owned();
         assert!(output.status.success(), "{text}\n{}", String::from_utf8_lossy(&output.stderr));
@@ -106,21 +90,21 @@ fn live_maps_and_mixed_loads_are_measured() {
 #[test]
 fn benchmarks_warn_once_in_a_build_that_is_not_optimised() {
     let warnings = |args: &[&str]| {
-        let output = Command::new(binary::boxoffice()).args(args).env("BOXOFFICE_CONFIG", "missing.toml").output().expect("it runs");
-        String::from_utf8_lossy(&output.stderr).matches("`cargo run --release`").count()
+        let output = binary::bench().args(args).env("BOXOFFICE_CONFIG", "missing.toml").output().expect("it runs");
+        String::from_utf8_lossy(&output.stderr).matches("`cargo build --release").count()
     };
-    for args in [&["bench", "book"][..], &["bench", "read"], &["rush"]] {
+    for args in [&["book"][..], &["read"], &["rush"]] {
         assert_eq!(warnings(args), usize::from(cfg!(debug_assertions)), "{args:?}");
     }
-    assert_eq!(warnings(&["version"]), 0);
+    assert_eq!(warnings(&["--version"]), 0);
 }
 
 #[test]
 #[ignore = "campaign"]
 fn the_busiest_of_six_nodes_applies_about_half_of_the_bookings() {
     let _permit = permit(Load::Heavy);
-    let mut command = Command::new(binary::boxoffice());
-    let output = command.args(["bench", "scale", "--nodes", "6", "--orders", "240"]).env("TMPDIR", binary::scratch()).output();
+    let mut command = binary::bench();
+    let output = command.args(["scale", "--nodes", "6", "--orders", "240"]).env("TMPDIR", binary::scratch()).output();
     let output = output.expect("the command runs");
     let text = String::from_utf8_lossy(&output.stdout);
     assert!(output.status.success(), "{text}\n{}", String::from_utf8_lossy(&output.stderr));

@@ -17,7 +17,7 @@ async fn the_files_of_a_stopped_node_match_the_cluster() {
     let _ = shop::buy(&buyer, &event, 2).await;
     let held = shop::id(&shop::hold(&buyer, &event, &[3]).await.expect(201));
     let group = cluster.group_of_event(&event).to_string();
-    let (config, data) = (cluster.config(3).display().to_string(), data_dir(&cluster.config(3)));
+    let (config, data) = (cluster.config(3).display().to_string(), cluster.data_dir(3).display().to_string());
     let words = |more: &[&'static str]| -> Vec<String> {
         let place = ["--data-dir", &data, "--config", &config].map(str::to_owned);
         more.iter().map(|word| (*word).to_owned()).chain(place).collect()
@@ -58,11 +58,6 @@ async fn the_files_of_a_stopped_node_match_the_cluster() {
     cluster.wait_ready().expect("it gets ready");
 }
 
-/// A node's data directory.
-fn data_dir(config: &std::path::Path) -> String {
-    config.parent().expect("a folder").join("data").display().to_string()
-}
-
 #[test]
 fn a_configuration_is_shown_with_its_defaults_and_checked() {
     let config = cluster().config(1).display().to_string();
@@ -70,8 +65,7 @@ fn a_configuration_is_shown_with_its_defaults_and_checked() {
     let shown = anybody.ok(&["config", "show", "--config", &config]);
     let keys: Vec<&str> = shown.lines().filter_map(|line| line.split_whitespace().next()).collect();
     assert!(keys.contains(&"raft.heartbeat_ms") && keys.contains(&"secret_file") && keys.contains(&"members.3.peer"), "{shown}");
-    let secret =
-        std::fs::read_to_string(std::path::Path::new(&config).parent().expect("a folder").parent().expect("a folder").join("secret"));
+    let secret = std::fs::read_to_string(&cluster().settings(1).secret_file);
     assert!(!shown.contains(secret.expect("it can be read").trim()), "only the name of the file is shown");
     let line = shown.lines().find(|line| line.starts_with("raft.segment_mib")).expect("a line");
     same("config-show-line", &table(line));

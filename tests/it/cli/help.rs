@@ -3,10 +3,9 @@
 use super::run::Caller;
 use super::snapshot::same;
 
-/// The commands that need no running cluster, and those that cannot use an access token: a node joins with a join token, and the load
-/// generators sign one for each buyer.
+/// The commands that need no running cluster, and `cluster join`, which has a join token instead of an access token.
 const WITHOUT_CONNECTION: &str = "dev,serve,sandbox-provider,token,secret,config,openapi,context,completions,man,exit-codes,version,\
-    check stripe,cluster init,cluster cert,backup list,backup verify,backup restore,user admin-link,cluster join,bench,rush";
+    check stripe,cluster init,cluster cert,backup list,backup verify,backup restore,user admin-link,cluster join";
 
 /// The names in the list of commands.
 fn commands(help: &str) -> Vec<String> {
@@ -41,6 +40,11 @@ fn append_flags(path: &[String], text: &mut String) {
     }
 }
 
+fn bench_help(words: &[&str]) -> String {
+    let output = boxoffice_tests::binary::bench().args(words).arg("--help").env("COLUMNS", "100").env("NO_COLOR", "1").output();
+    String::from_utf8(output.expect("the command runs").stdout).expect("text")
+}
+
 #[test]
 fn every_command_has_an_example_and_finds_its_cluster_in_the_same_way() {
     let first = Caller::default().ok(&["--help"]);
@@ -48,6 +52,11 @@ fn every_command_has_an_example_and_finds_its_cluster_in_the_same_way() {
     let mut text = String::new();
     for command in commands(&first) {
         append_flags(&[command], &mut text);
+    }
+    for command in commands(&bench_help(&[])) {
+        let help = bench_help(&[&command]);
+        assert!(help.contains("Example"), "boxoffice-bench {command} has no example");
+        text.push_str(&format!("boxoffice-bench {command} {}\n", flags(&help).collect::<Vec<_>>().join(" ")));
     }
     same("commands", &text);
 }

@@ -1,7 +1,7 @@
 //! `boxoffice rush --local`: a whole on-sale on nodes that the command starts itself. Its own checks decide whether it succeeded.
 
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 use std::sync::{Mutex, PoisonError};
 
 use boxoffice_tests::budget::{Load, permit};
@@ -51,7 +51,7 @@ fn rush(folder: &Path, arguments: &[&str]) -> Value {
     // Every run uses the same ports.
     static PORTS: Mutex<()> = Mutex::new(());
     let _ports = PORTS.lock().unwrap_or_else(PoisonError::into_inner);
-    let mut command = Command::new(binary::boxoffice());
+    let mut command = binary::bench();
     command.args(["rush", "--output", "json"]).args(arguments);
     command.arg("--local").arg(folder.join("nodes")).env_remove("BOXOFFICE_CONFIG");
     command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());

@@ -55,12 +55,12 @@ async fn joins(cluster: &mut Cluster, event: &str) {
     let node = cluster.add_node().expect("it joins");
     assert_eq!(node, 4);
     let config = cluster.config(4).display().to_string();
-    let token = cluster.config(4).with_file_name("token").display().to_string();
+    let token = cluster.config(4).with_extension("token").display().to_string();
     let join = ["cluster", "join", "--config", &config, "--token-file", &token];
     let again = cluster.command(&join);
     assert!(again.status.success() && String::from_utf8_lossy(&again.stderr).contains("node 4 has joined"), "{again:?}");
     // The same token with an empty directory is refused.
-    let text = fs::read_to_string(&config).expect("the configuration").replace("n4/data", "n4/other");
+    let text = fs::read_to_string(&config).expect("the configuration").replace("/n4\"", "/other\"");
     let other = cluster.config(4).with_file_name("other.toml").display().to_string();
     fs::write(&other, text).expect("written");
     let (code, text) = complaint(cluster, &["cluster", "join", "--config", &other, "--token-file", &token]);

@@ -16,7 +16,7 @@ async fn a_stopped_cluster_continues_with_its_data() {
         cluster.stop(node).expect("the node stops when asked to");
     }
     // A missing index is rebuilt before the node reports that it is ready.
-    std::fs::remove_dir_all(cluster.config(2).parent().expect("a folder").join("data").join("search")).expect("the index was there");
+    std::fs::remove_dir_all(cluster.data_dir(2).join("search")).expect("the index was there");
     for node in 1..=3 {
         cluster.spawn(node).expect("the node starts again");
     }

@@ -145,7 +145,7 @@ async fn a_clock_that_is_a_year_ahead_erases_nobody_and_its_close_can_be_put_rig
     let cluster = Cluster::start(Options { nodes: 1, clocks, accounts, ..Options::default() }).expect("the node starts");
     let restart_at = |offset: &str| {
         cluster.kill(1);
-        std::fs::write(cluster.config(1).with_file_name("clock"), offset).expect("the file can be written");
+        cluster.set_clock(1, offset);
         cluster.spawn(1).and_then(|()| cluster.wait_ready()).expect("it starts");
     };
     let (staff, visitor) = (cluster.client(1, Role::Coordinator), cluster.anonymous_client(1));

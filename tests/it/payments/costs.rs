@@ -3,7 +3,7 @@
 
 use std::io::Read;
 use std::os::unix::net::UnixStream;
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Stdio};
 
 use boxoffice_ledger::command::Role;
 use boxoffice_tests::binary;
@@ -20,8 +20,8 @@ fn start(options: Options) -> Cluster {
 }
 
 fn bench(cluster: &Cluster, arguments: &str) -> Child {
-    let mut command = Command::new(binary::boxoffice());
-    command.args(["bench", "purchase", "-o", "json", "--config"]).arg(cluster.config(1)).args(arguments.split(' '));
+    let mut command = binary::bench();
+    command.args(["purchase", "-o", "json", "--config"]).arg(cluster.config(1)).args(arguments.split(' '));
     command.stdout(Stdio::piped()).spawn().expect("the command runs")
 }
 

@@ -202,7 +202,7 @@ async fn places_survive_a_crash_and_the_loss_of_a_list() {
     // A join that is sent again after an election can take two numbers.
     assert!(numbers[0] == 0 && numbers.is_sorted_by(|before, after| before < after), "{numbers:?}");
     (1..=3).for_each(|node| cluster.kill(node));
-    std::fs::remove_dir_all(cluster.config(3).with_file_name("data").join("queues")).expect("the list was there");
+    std::fs::remove_dir_all(cluster.data_dir(3).join("queues")).expect("the list was there");
     (1..=3).for_each(|node| cluster.spawn(node).expect("the node starts"));
     cluster.wait_ready().expect("the cluster is ready again");
     for number in [0, 31, 59] {
@@ -213,7 +213,7 @@ async fn places_survive_a_crash_and_the_loss_of_a_list() {
     // If no node has the list any more, nobody's place is known. But people can join again.
     (1..=3).for_each(|node| cluster.kill(node));
     for node in 1..=3 {
-        std::fs::remove_dir_all(cluster.config(node).with_file_name("data").join("queues")).expect("the list was there");
+        std::fs::remove_dir_all(cluster.data_dir(node).join("queues")).expect("the list was there");
     }
     (1..=3).for_each(|node| cluster.spawn(node).expect("the node starts"));
     cluster.wait_ready().expect("the cluster is ready again");

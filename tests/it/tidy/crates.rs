@@ -16,8 +16,8 @@ const EDGES: &[(&str, &[&str])] = &[
     ("api", &["macros", "ledger", "cluster-config", "tls", "import"]),
     ("node", &["macros", "ledger", "cluster-config", "tls", "raft", "search", "api"]),
     ("sandbox", &["ledger", "node"]),
-    ("bench", &["ledger", "cluster-config", "search", "import", "api", "node"]),
-    ("cli", &["ledger", "cluster-config", "tls", "raft", "import", "api", "node", "sandbox", "bench"]),
+    ("bench", &["ledger", "cluster-config", "search", "import", "api", "node", "cli"]),
+    ("cli", &["ledger", "cluster-config", "tls", "raft", "import", "api", "node", "sandbox"]),
     ("jepsen", &[]),
     ("tests", &["macros", "ledger", "cluster-config", "tls", "raft", "search", "import", "api", "node", "bench", "cli", "jepsen"]),
 ];

@@ -11,7 +11,19 @@ const HOMES: [(&str, &[&str]); 20] = [
     ("hyper", &["api/", "sandbox/src"]),
     ("hyper_util", &["api/", "sandbox/src", "raft/src/transport"]),
     ("http_body_util", &["sandbox/src", "api/src/server/middleware.rs", "api/src/server/forward.rs"]),
-    ("reqwest", &["api/", "tests/", "jepsen/", "sandbox/", "node/src/payments", "node/src/changes/webhooks", "node/src/queue/beacon.rs"]),
+    (
+        "reqwest",
+        &[
+            "api/",
+            "cli/src/launcher",
+            "tests/",
+            "jepsen/",
+            "sandbox/",
+            "node/src/payments",
+            "node/src/changes/webhooks",
+            "node/src/queue/beacon.rs",
+        ],
+    ),
     ("jsonwebtoken", &["api/"]),
     // JSON, too. But the output of commands for scripts is JSON: the CLI, the ready line of `dev`, the load generator.
     (

@@ -39,5 +39,9 @@ fn main() -> ExitCode {
         let counts = || ALLOCATOR.0.each_ref().map(|count| count.load(Relaxed).to_le_bytes());
         std::thread::spawn(move || listener.incoming().try_for_each(|test| test?.write_all(counts().as_flattened())));
     }
+    // See `binary::bench`.
+    if std::env::args_os().next().is_some_and(|name| name == "boxoffice-bench") {
+        return boxoffice_bench::main();
+    }
     boxoffice::main()
 }

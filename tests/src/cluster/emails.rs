@@ -1,23 +1,17 @@
 //! E-mails that the nodes of a cluster store in its folder.
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 use anyhow::ensure;
-use boxoffice_cluster_config::mail::Mail;
 
 use super::{Cluster, READY_TIMEOUT};
-
-/// The section `[mail]` of the cluster in this folder, with or without a mail server.
-pub(super) fn settings(folder: &Path, smtp: Option<String>) -> Mail {
-    Mail { dir: Some(folder.join("mail")), smtp, from: Some("Arena Tickets <tickets@example.net>".into()), ..Mail::default() }
-}
 
 impl Cluster {
     /// Where the nodes store e-mails, each as a `.eml` file.
     pub fn mail_folder(&self) -> PathBuf {
-        self.folder.join("mail")
+        self.dir.join("mail")
     }
 
     /// The newest e-mail to an address. Waits until there is one.

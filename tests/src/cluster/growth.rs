@@ -1,53 +1,38 @@
 //! Nodes that join a running cluster, and commands of its operator.
 
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::{Command, Output};
-use std::sync::Mutex;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 use anyhow::{Context, ensure};
 use boxoffice_cluster_config::file::Config;
-use boxoffice_cluster_config::ids::NodeId;
 use boxoffice_ledger::command::Role;
 use serde_json::Value;
 
-use super::{Cluster, NAME, Node};
+use super::Cluster;
+use crate::binary;
 use crate::ports::free_ports;
-use crate::{binary, certificates};
 
 impl Cluster {
-    /// Prepares a new node, except for its invitation: a folder, ports, a certificate, and a configuration like that of node 1. Returns its
+    /// Prepares a new node, except for its invitation: ports, a certificate, and a configuration like that of node 1. Returns its
     /// number, which is the next one.
     pub fn make_room(&mut self) -> anyhow::Result<u64> {
-        let node = self.options.nodes + 1;
         let text = fs::read_to_string(self.config(1))?;
         let first = Config::parse(&text).context("cannot read the configuration of node 1")?;
-        let (ports, folder) = (free_ports(2)?, self.folder.join(format!("n{node}")));
-        fs::create_dir_all(&folder)?;
-        let config = Config {
-            node: NodeId(node),
-            data_dir: folder.join("data"),
-            http: format!("127.0.0.1:{}", ports[0]),
-            peer: format!("127.0.0.1:{}", ports[1]),
-            tls: certificates::of_node(&self.folder.join("certificates"), NAME, node, self.options.https)?,
-            ..first
-        };
-        fs::write(folder.join("config.toml"), toml::to_string(&config)?)?;
-        self.nodes.push(Node { folder, http: ports[0], peer: ports[1], child: Mutex::new(None), is_newer: AtomicBool::new(false) });
-        self.options.nodes = node;
-        Ok(node)
+        let ports = free_ports(2)?;
+        let Config { node, data_dir, http, peer, tls, .. } = self.next_config(first.members.clone(), ports[0], ports[1])?;
+        self.local.add(Config { node, data_dir, http, peer, tls, ..first })?;
+        Ok(node.0)
     }
 
     /// Selects the build that a node runs after its next start: the newer one of [`boxoffice_ledger::testing::next_level`], or the current
     /// one.
     pub fn install(&self, node: u64, is_newer: bool) {
-        self.node(node).is_newer.store(is_newer, Ordering::Relaxed);
-    }
-
-    /// The data directory of a prepared node.
-    pub fn data_dir(&self, node: u64) -> PathBuf {
-        self.node(node).folder.join("data")
+        if is_newer {
+            self.newer.lock().insert(node);
+        } else {
+            self.newer.lock().remove(&node);
+        }
     }
 
     /// Invites, joins and starts a new node. Returns its number.
@@ -61,7 +46,7 @@ impl Cluster {
         let (peer, http) = (self.peer_address(node), self.url(node));
         let invited = self.json(&["cluster", "add", "--peer", &peer, "--http", &http, "--shard", shard, "-o", "json"])?;
         ensure!(invited["node"] == node, "expected an invitation for node {node}: {invited}");
-        let token = self.node(node).folder.join("token");
+        let token = self.config(node).with_extension("token");
         fs::write(&token, invited["token"].as_str().context("the invitation has no token")?)?;
         self.join(node, &token)?;
         self.spawn(node)?;
@@ -84,7 +69,7 @@ impl Cluster {
     /// # Panics
     /// When the program cannot be started.
     pub fn command(&self, words: &[&str]) -> Output {
-        let running: Vec<String> = (1..=self.options.nodes).filter(|node| self.pid(*node).is_some()).map(|node| self.url(node)).collect();
+        let running: Vec<String> = (1..=self.size()).filter(|node| self.pid(*node).is_some()).map(|node| self.url(node)).collect();
         Command::new(binary::boxoffice())
             .args(words)
             .env("BOXOFFICE_ENDPOINT", running.join(","))

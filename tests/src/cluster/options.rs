@@ -2,13 +2,17 @@
 
 use std::path::PathBuf;
 
+use boxoffice::launcher::settings;
 use boxoffice_cluster_config::accounts::Accounts;
 use boxoffice_cluster_config::archive::Archive;
 use boxoffice_cluster_config::backup::Backup;
+use boxoffice_cluster_config::beacon::Beacon;
 use boxoffice_cluster_config::changes::Changes;
-use boxoffice_cluster_config::file::{Limits, RaftTuning};
+use boxoffice_cluster_config::file::{Config, Limits, RaftTuning, Threads};
 use boxoffice_cluster_config::groups::GroupCounts;
 use boxoffice_cluster_config::media::Media;
+
+use crate::drand;
 
 /// The options of a cluster.
 #[derive(Clone, Debug)]
@@ -61,17 +65,11 @@ impl Default for Options {
     fn default() -> Self {
         Self {
             nodes: 3,
-            groups: GroupCounts { events: 2, users: 2 },
+            groups: settings::FEW_GROUPS,
             shards: 1,
             first_shard: 1,
-            limits: Limits {
-                exempt: vec!["127.0.0.0/8".into()],
-                metrics_readers: vec!["127.0.0.0/8".into()],
-                user_per_minute: 1_000_000,
-                ..Limits::default()
-            },
-            // Slower than the defaults, because three unoptimised nodes and a compiler may share two cores.
-            raft: RaftTuning { segment_mib: 8, heartbeat_ms: 150, election_min_ms: 600, election_max_ms: 1200, ..RaftTuning::default() },
+            limits: Limits { user_per_minute: 1_000_000, ..settings::limits() },
+            raft: settings::relaxed_raft(),
             archive: Archive::default(),
             accounts: Accounts { require_second_factor: false, ..Accounts::default() },
             changes: Changes::default(),
@@ -96,5 +94,32 @@ impl Options {
     /// Three nodes, each a shard of its own. Node 1 has only the catalog, node 2 the only event group, and node 3 the only user group.
     pub fn with_catalog_apart() -> Self {
         Self { groups: GroupCounts { events: 1, users: 1 }, shards: 3, first_shard: 3, ..Self::default() }
+    }
+
+    /// Changes the launcher's configuration of a node.
+    pub(super) fn apply(&self, config: &mut Config) {
+        config.groups = self.groups;
+        config.accounts = self.accounts;
+        config.limits = self.limits.clone();
+        config.raft = self.raft.clone();
+        config.archive = self.archive;
+        config.changes = self.changes;
+        config.media = self.media.clone();
+        config.backup = self.backup.clone();
+        config.mail.smtp = self.smtp.clone();
+        config.payment.authentication_timeout_s = self.authentication_timeout_s;
+        if !self.takes_payments {
+            config.payment = Default::default();
+        }
+        if let Some(secret) = &self.secret {
+            config.secret_file = secret.clone();
+        }
+
+        config.public_url = None;
+        config.site = Default::default();
+        config.mail.from = Some("Arena Tickets <tickets@example.net>".into());
+        config.beacon = Beacon { endpoints: drand::endpoints(), public_key: Some(drand::public_key()) };
+        // Several clusters share this machine.
+        config.threads = Threads { http: 1, consensus: 1 };
     }
 }

@@ -12,11 +12,12 @@ use futures::{StreamExt, TryStreamExt, stream};
 use super::DemoEvent;
 use crate::accounts::token;
 use boxoffice_node::new_id;
+use boxoffice_node::process::stderr;
 
 /// Tickets per order.
 const ORDER: usize = 8;
-/// Concurrent orders.
-const CONCURRENCY: usize = 8;
+/// Concurrent orders. They are few, because somebody may be using the shop already.
+const CONCURRENCY: usize = 4;
 /// The interval between purchases while `dev` runs.
 const PACE: Duration = Duration::from_secs(4);
 /// A payment method of the sandbox provider that always succeeds.
@@ -45,8 +46,21 @@ impl<'a> Crowd<'a> {
         Ok(self.client.with_token(&token::sign(self.config, Role::Customer, Some(user), Duration::from_secs(600))?))
     }
 
+    /// Buys the first tickets of new events. A failure is only reported, because somebody may have stopped a sale or a node.
+    pub async fn buy_shares(&self, events: &[DemoEvent]) {
+        let events: Vec<&DemoEvent> = events.iter().filter(|event| event.percent_to_sell > 0).collect();
+        if !events.is_empty() {
+            stderr::print(&format!("selling tickets of {} events ...", events.len()));
+        }
+        for event in events {
+            if let Err(error) = self.buy_share(event, event.percent_to_sell).await {
+                stderr::print(&format!("cannot sell tickets of {}: {error:#}", event.name));
+            }
+        }
+    }
+
     /// Buys this percentage of the seats, in groups all over the venue. Seats that are sold already count.
-    pub(super) async fn buy_share(&self, event: &DemoEvent, percent: usize) -> anyhow::Result<()> {
+    async fn buy_share(&self, event: &DemoEvent, percent: usize) -> anyhow::Result<()> {
         // A companion seat is refused while its wheelchair space is free. The second round gets those that are left.
         for _ in 0..2 {
             let free = self.free(event).await?;

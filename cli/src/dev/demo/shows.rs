@@ -61,7 +61,7 @@ impl Photo {
     }
 }
 
-/// An event, and the state of its sale when the demo is ready.
+/// An event, and the state of its sale after the demo's first sales.
 #[derive(Clone, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Show {

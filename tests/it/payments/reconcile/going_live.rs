@@ -11,7 +11,8 @@ use crate::cli::run::Caller;
 #[tokio::test(flavor = "multi_thread")]
 async fn the_checklist_passes_only_if_the_provider_behaves_and_never_sends_a_live_key() {
     let folder = tempfile::tempdir().expect("a folder");
-    let key = folder.path().join("key");
+    fs::create_dir(folder.path().join("provider")).expect("a folder");
+    let key = folder.path().join("provider/key");
     fs::write(&key, "sk_test_1").expect("a file");
     let provider = Provider::start(folder.path(), Vec::new()).expect("a provider");
     let (url, operator) = (provider.url(), Caller::default());

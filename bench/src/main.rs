@@ -1,0 +1,10 @@
+//! The `boxoffice-bench` binary.
+
+use std::process::ExitCode;
+
+#[global_allocator]
+static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+
+fn main() -> ExitCode {
+    boxoffice_bench::main()
+}
