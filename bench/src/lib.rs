@@ -1,6 +1,6 @@
-//! `boxoffice bench book`: sells all seats of an event on a running cluster. Reports speed and cost, and checks the result. The method:
+//! `boxoffice-bench book`: sells all seats of an event on a running cluster. Reports speed and cost, and checks the result. The method:
 //!
-//! - The event is free, so a sale is two durable commits: hold and pay (`bench purchase` pays as the shop does).
+//! - The event is free, so a sale is two durable commits: hold and pay (`purchase` pays as the shop does).
 //!   A share of the attempts asks for seats that are sold and must be refused.
 //! - The tokens of buyers are signed with the cluster's secret, so hashing passwords is not measured. Rate limits stay on: the generator's
 //!   address must be in `limits.exempt`, and `user_per_minute` must allow the load.
@@ -58,29 +58,29 @@ struct Cli {
 #[derive(Subcommand, Debug)]
 enum Benchmark {
     /// Start a cluster, and let guests buy as in the shop: from the event's page to the e-mail with their tickets.
-    #[command(after_help = "Example:\n  boxoffice bench purchase --orders 1500 --rate 50 --stripe-limits")]
+    #[command(after_help = "Example:\n  boxoffice-bench purchase --orders 1500 --rate 50 --stripe-limits")]
     Purchase(purchase::PurchaseArgs),
     /// Sell every seat of an event, one seat for each booking.
-    #[command(after_help = "Example:\n  boxoffice bench book --config node.toml --seats 50000 --clients 64,256")]
+    #[command(after_help = "Example:\n  boxoffice-bench book --config node.toml --seats 50000 --clients 64,256")]
     Book(BookArgs),
     /// Send twice as many buyers as the cluster can serve.
-    #[command(after_help = "Example:\n  boxoffice bench overload --config node.toml")]
+    #[command(after_help = "Example:\n  boxoffice-bench overload --config node.toml")]
     Overload(booking::overload::OverloadArgs),
     /// Read an event page and a seat map, compared with a bare handler that sends the same bytes.
-    #[command(after_help = "Example:\n  boxoffice bench read --config node.toml")]
+    #[command(after_help = "Example:\n  boxoffice-bench read --config node.toml")]
     Read(read::ReadArgs),
     /// Search many events, compared with the bare search library.
-    #[command(after_help = "Example:\n  boxoffice bench search --events 200000 --rate 500")]
+    #[command(after_help = "Example:\n  boxoffice-bench search --events 200000 --rate 500")]
     Search(search::SearchArgs),
     /// Stream a seat map to many clients while its seats are sold.
-    #[command(after_help = "Example:\n  boxoffice bench live --config node.toml")]
+    #[command(after_help = "Example:\n  boxoffice-bench live --config node.toml")]
     Live(live::LiveArgs),
     /// Mix reads and bookings, 100 to 1 by default.
-    #[command(after_help = "Example:\n  boxoffice bench mix --config node.toml")]
+    #[command(after_help = "Example:\n  boxoffice-bench mix --config node.toml")]
     Mix(mix::MixArgs),
     /// Start clusters of several sizes on this machine, book the same orders on each, and count the work of each node. Exits with 1 if the
     /// busiest of six nodes applies more than 0.65 of the booking entries, with 2 if the run is invalid.
-    #[command(after_help = "Example:\n  boxoffice bench scale --nodes 3,6,12 --orders 2400")]
+    #[command(after_help = "Example:\n  boxoffice-bench scale --nodes 3,6,12 --orders 2400")]
     Scale(scale::ScaleArgs),
     /// Simulate an on-sale with millions of people, and check its result.
     Rush(rush::RushArgs),

@@ -1,4 +1,4 @@
-//! `boxoffice bench mix`: a hundred reads for each booking.
+//! `boxoffice-bench mix`: a hundred reads for each booking.
 //!
 //! Three parts, each with its own event:
 //! 1. bookings alone, closed loop: the throughput without readers;

@@ -1,4 +1,4 @@
-//! `boxoffice bench read`: how fast one node serves an event page and its seat map, see [`compare`](super::compare).
+//! `boxoffice-bench read`: how fast one node serves an event page and its seat map, see [`compare`](super::compare).
 
 use boxoffice_ledger::command::Role;
 use clap::Args;

@@ -1,4 +1,4 @@
-//! `boxoffice rush`: performs a whole on-sale against a running cluster, and checks the result.
+//! `boxoffice-bench rush`: performs a whole on-sale against a running cluster, and checks the result.
 //!
 //! ```text
 //! join early -> the list is closed, the draw -> join late -> everyone looks once -> enter, choose, pay -> checks -> report
@@ -65,9 +65,9 @@ const LINE_MIN: usize = 1_000;
 
 /// Arguments.
 #[derive(Args, Debug)]
-#[command(after_help = "Examples:\n  boxoffice rush --local rush-data --report rush.html\n  \
-                  boxoffice rush --config n1.toml --people 10000000 --seats 94000 --report rush.html\n  \
-                  boxoffice rush --local rush-data --fault kill-leader@join:50% --fault kill-leader@sold:40%")]
+#[command(after_help = "Examples:\n  boxoffice-bench rush --local rush-data --report rush.html\n  \
+                  boxoffice-bench rush --config n1.toml --people 10000000 --seats 94000 --report rush.html\n  \
+                  boxoffice-bench rush --local rush-data --fault kill-leader@join:50% --fault kill-leader@sold:40%")]
 pub struct RushArgs {
     /// A node's configuration, for the cluster's name, secret and addresses.
     #[arg(long, env = "BOXOFFICE_CONFIG", value_name = "FILE", required_unless_present = "local")]

@@ -1,4 +1,4 @@
-//! `boxoffice bench scale`: does a node do less of the same work when the cluster has more nodes?
+//! `boxoffice-bench scale`: does a node do less of the same work when the cluster has more nodes?
 //!
 //! It starts clusters on this machine, one after the other, with a shard for every three nodes, and books the same orders on each. Nodes
 //! that share a machine cannot sell faster, so it counts the work of each node instead. The figure is the share of the booking entries,

@@ -1,4 +1,4 @@
-//! An HTTP server without boxoffice: one fixed response at one path. `boxoffice bench read` compares nodes with it.
+//! An HTTP server without boxoffice: one fixed response at one path. `boxoffice-bench read` compares nodes with it.
 
 use std::io;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! The parts of `bench book`: its load, its checks and its report.
+//! The parts of `book`: its load, its checks and its report.
 
 pub mod load;
 pub(crate) mod overload;

@@ -1,5 +1,5 @@
-//! `boxoffice bench overload`: what buyers get when there are twice as many as the cluster can serve. Each round sells four free events,
-//! as `bench book` does:
+//! `boxoffice-bench overload`: what buyers get when there are twice as many as the cluster can serve. Each round sells four free events,
+//! as `book` does:
 //!
 //! 1. in a closed loop, which gives the best rate;
 //! 2. in an open loop at twice that rate. Buyers whose hold gets 503 give up;

@@ -1,4 +1,4 @@
-//! `boxoffice bench live`: many readers watch the seat map of one event at one node while its seats are sold. Each must end with the state
+//! `boxoffice-bench live`: many readers watch the seat map of one event at one node while its seats are sold. Each must end with the state
 //! of the ledger.
 //!
 //! - Every reader is a WebSocket with its own copy of the map, which it updates from messages as the web page does. At the end, each copy

@@ -1,4 +1,4 @@
-//! A reader of a live seat map in `bench live`. It updates its map as the web page does.
+//! A reader of a live seat map in `live`. It updates its map as the web page does.
 
 use crate::booking::verify::base64;
 use crate::http::connection::{digits, find, number_field, text_field};

@@ -1,4 +1,4 @@
-//! `boxoffice bench purchase`: guests buy as they do in the shop, from the event's page to the e-mail with their tickets. This process is
+//! `boxoffice-bench purchase`: guests buy as they do in the shop, from the event's page to the e-mail with their tickets. This process is
 //! their browsers and the mail server. A run ends when every payment is captured and every e-mail has arrived.
 
 mod visit;

@@ -261,7 +261,7 @@ mod tests {
         assert_eq!(code(vec![check.clone(), partly.clone()]), format!("{:?}", ExitCode::from(9)));
         assert_eq!(code(vec![partly, wrong.clone()]), format!("{:?}", ExitCode::from(8)));
 
-        let page = outcome(vec![check, wrong]).html("boxoffice rush --people 20000");
+        let page = outcome(vec![check, wrong]).html("boxoffice-bench rush --people 20000");
         assert!(
             page.contains("Not every check passed.") && page.contains("seat 5 &#38; 6") && page.contains("node 1 &#60;was&#62; killed")
         );

@@ -1,4 +1,4 @@
-//! `boxoffice bench search`: the speed of the search index compared with the library it is built on, and the time until a new event is
+//! `boxoffice-bench search`: the speed of the search index compared with the library it is built on, and the time until a new event is
 //! found.
 //!
 //! - The index is filled by the same call as on a node, with events derived from the real listings. Queries do not go through HTTP, so only

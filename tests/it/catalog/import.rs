@@ -160,7 +160,7 @@ async fn what_is_hidden_is_not_found(cluster: &Cluster) {
     until_found(&other, "q=plainly", &["Plainly Drafted"]).await;
 }
 
-/// A short run of `bench search`, to check that it works.
+/// A short run of `boxoffice-bench search`, to check that it works.
 fn measured_on_a_cluster(cluster: &Cluster) {
     let output = binary::bench()
         .args(["search", "--events", "300", "--rate", "50", "--seconds", "0.3", "--publish", "3", "--output", "json", "--config"])

@@ -1,4 +1,4 @@
-//! The commands of `boxoffice bench`: `book` sells all seats of an event, checks the result and prints machine-readable figures.
+//! The commands of `boxoffice-bench`: `book` sells all seats of an event, checks the result and prints machine-readable figures.
 //! `overload`, `live`, `mix` and `read` measure other loads. `scale` counts the work of each node.
 
 use boxoffice_tests::binary;

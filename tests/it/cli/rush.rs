@@ -1,4 +1,4 @@
-//! `boxoffice rush --local`: a whole on-sale on nodes that the command starts itself. Its own checks decide whether it succeeded.
+//! `boxoffice-bench rush --local`: a whole on-sale on nodes that the command starts itself. Its own checks decide whether it succeeded.
 
 use std::path::Path;
 use std::process::Stdio;
