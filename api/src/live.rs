@@ -19,8 +19,8 @@ use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock, Weak};
 use std::time::{Duration, Instant};
 
+use boxoffice_cluster_config::critical;
 use boxoffice_cluster_config::request_tag::RequestTag;
-use boxoffice_cluster_config::vital;
 use boxoffice_ledger::command::EventViews;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::change::Change;
@@ -178,7 +178,7 @@ impl Hub {
 
     fn start(self: &Arc<Self>) {
         if !self.ticking.swap(true, Ordering::SeqCst) {
-            tokio::spawn(vital::task(tick(Arc::downgrade(self))));
+            tokio::spawn(critical::task(tick(Arc::downgrade(self))));
         }
     }
 
@@ -196,7 +196,7 @@ impl Hub {
             let is_due = applied == Some(0) && number.is_multiple_of(if is_here { RELOAD_TICKS } else { POLL_TICKS });
             if (is_due || (is_stale && is_here)) && feed.begin_refresh() {
                 let (hub, feed) = (Arc::clone(self), Arc::clone(&feed));
-                tokio::spawn(vital::task(async move {
+                tokio::spawn(critical::task(async move {
                     let loaded = if is_here { hub.load(feed.event).await.map(Some) } else { hub.poll(feed.event, feed.known()).await };
                     feed.end_refresh(loaded);
                 }));

@@ -5,8 +5,8 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use anyhow::Context;
+use boxoffice_cluster_config::critical;
 use boxoffice_cluster_config::file::Config;
-use boxoffice_cluster_config::vital;
 use boxoffice_node::process::settings;
 use clap::Args;
 use tokio::runtime::Runtime;
@@ -66,7 +66,7 @@ fn serve(config: Config, until_stdin_closes: bool) -> anyhow::Result<ExitCode> {
     let runtime =
         boxoffice_node::process::scheduling::http_runtime(config.threads.for_cores(boxoffice_node::process::scheduling::cores()).http)?;
     ignore_hangups(&runtime)?;
-    runtime.block_on(vital::task(boxoffice_node::start::run(config, Box::pin(stop(until_stdin_closes)))))?;
+    runtime.block_on(critical::task(boxoffice_node::start::run(config, Box::pin(stop(until_stdin_closes)))))?;
     Ok(ExitCode::SUCCESS)
 }
 

@@ -7,10 +7,10 @@ use boxoffice_api::backend::Backend;
 use boxoffice_api::live::Hub;
 use boxoffice_api::server::WAITING_MAX;
 use boxoffice_api::server::api::Api;
+use boxoffice_cluster_config::critical;
 use boxoffice_cluster_config::file::Config;
 use boxoffice_cluster_config::groups::Shard;
 use boxoffice_cluster_config::ids::GroupId;
-use boxoffice_cluster_config::vital;
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::members::Founder;
 use boxoffice_raft::disk::RealDisk;
@@ -79,7 +79,7 @@ async fn start(config: Config, stop: BoxFuture<'static, ()>) -> anyhow::Result<(
     let machines = replicas.machines(&feed);
     let (machines, provider) = crate::testing::planted::plant(&replicas, machines, provider);
     let raft = start_raft(raft_options(&config, shard, &certificates)?, machines).await?;
-    tokio::spawn(vital::task(certificates::watch(Arc::clone(&certificates))));
+    tokio::spawn(critical::task(certificates::watch(Arc::clone(&certificates))));
     let outside = Dependencies {
         provider,
         pacer,
@@ -100,7 +100,7 @@ async fn start(config: Config, stop: BoxFuture<'static, ()>) -> anyhow::Result<(
     service.sharding.api.get_or_init(|| api.clone());
     if let Some(address) = &config.probes {
         let listener = tokio::net::TcpListener::bind(address).await.with_context(|| format!("cannot listen for probes on {address}"))?;
-        tokio::spawn(vital::task(boxoffice_api::server::serve_probes(listener, api.clone())));
+        tokio::spawn(critical::task(boxoffice_api::server::serve_probes(listener, api.clone())));
     }
     let listener = door.listen(WAITING_MAX).with_context(|| format!("cannot listen for HTTP on {}", config.http))?;
     tracing::info!(node = %config.node, http = %config.http, peer = %config.peer, "serving");
@@ -181,7 +181,7 @@ pub(crate) fn assemble(
     });
     raft.serve_blobs(Arc::downgrade(&service) as Weak<dyn Blobs>);
     raft.calls().serve(Arc::downgrade(&service) as Weak<dyn Holder>);
-    service.payments.pacer().arbiter.get_or_init(|| Arc::downgrade(&service) as Weak<dyn payments::pacer::Arbiter>);
+    service.payments.pacer().global_limiter.get_or_init(|| Arc::downgrade(&service) as Weak<dyn payments::pacer::GlobalLimiter>);
     Ok(service)
 }
 

@@ -8,7 +8,7 @@ use std::io;
 use std::sync::LazyLock;
 use std::time::Duration;
 
-use boxoffice_cluster_config::vital;
+use boxoffice_cluster_config::critical;
 use openraft::OptionalSend;
 use openraft_rt::{AsyncRuntime, Instant as _};
 use openraft_rt_tokio::{TokioInstant, TokioRuntime};
@@ -50,7 +50,7 @@ impl AsyncRuntime for Aligned {
         T: Future + OptionalSend + 'static,
         T::Output: OptionalSend + 'static,
     {
-        TokioRuntime::spawn(vital::task(future))
+        TokioRuntime::spawn(critical::task(future))
     }
 
     fn sleep(duration: Duration) -> Self::Sleep {

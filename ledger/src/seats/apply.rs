@@ -7,7 +7,7 @@ use super::booking::lifecycle::{forget_before, not_found};
 use super::booking::seating_index::SeatingIndex;
 use super::dispatch::run;
 use super::event::EventSale;
-use super::schedule::Agenda;
+use super::schedule::Schedule;
 use super::transaction::Transaction;
 use super::validate::{self, malformed};
 use super::{SeatLedger, archive, hashes};
@@ -37,8 +37,8 @@ impl Machine for SeatLedger {
 
     fn apply(&mut self, now: impl Into<Now>, command: &SeatCommand, changes: &mut Vec<Change>) -> Reply<SeatOutcome> {
         self.now = self.now.next(now.into().clamp(FIRST_US, LAST_US));
-        if self.agenda.is_none() {
-            self.agenda = Some(Agenda::of(&self.events));
+        if self.schedule.is_none() {
+            self.schedule = Some(Schedule::of(&self.events));
         }
         self.requests.prune(self.now.steady);
         self.expire(changes);
@@ -70,9 +70,9 @@ impl Machine for SeatLedger {
     }
 
     fn next_deadline(&self) -> Option<Steady> {
-        match &self.agenda {
-            Some(agenda) => agenda.first(),
-            None => Agenda::of(&self.events).first(),
+        match &self.schedule {
+            Some(schedule) => schedule.first(),
+            None => Schedule::of(&self.events).first(),
         }
     }
 
@@ -226,7 +226,7 @@ impl SeatLedger {
                     sale,
                     digest: &mut self.digest,
                     outbox: &mut self.outbox,
-                    agenda: self.agenda.get_or_insert_with(Agenda::default),
+                    schedule: self.schedule.get_or_insert_with(Schedule::default),
                     changes,
                 };
                 let decided = run(&mut tx, command);
@@ -302,7 +302,7 @@ impl SeatLedger {
         self.digest.merge(sale.recount_digest());
         self.events.insert(event, Arc::new(sale));
         changes.push(Change::Sale { event, from: SaleState::Published, state: SaleState::Published });
-        self.agenda.get_or_insert_with(Agenda::default);
+        self.schedule.get_or_insert_with(Schedule::default);
         self.tx(event, changes).map_or(Ok(()), |mut tx| tx.block_as_in_original())
     }
 
@@ -337,7 +337,7 @@ impl SeatLedger {
 
     /// Opens an event's records for changes that time causes.
     fn tx<'a>(&'a mut self, event: EventId, changes: &'a mut Vec<Change>) -> Option<Transaction<'a>> {
-        let agenda = self.agenda.as_mut()?;
+        let schedule = self.schedule.as_mut()?;
         let sale = Arc::make_mut(self.events.get_mut(&event)?);
         Some(Transaction {
             now: self.now,
@@ -346,19 +346,19 @@ impl SeatLedger {
             sale,
             digest: &mut self.digest,
             outbox: &mut self.outbox,
-            agenda,
+            schedule,
             changes,
         })
     }
 
     /// Expires every hold whose deadline has passed, in order of deadline and id. Then offers all of their seats to the waiting lists.
     fn expire(&mut self, changes: &mut Vec<Change>) {
-        let Some(agenda) = &mut self.agenda else { return };
-        if agenda.deadlines.first().is_none_or(|first| first > self.now.steady) {
+        let Some(schedule) = &mut self.schedule else { return };
+        if schedule.deadlines.first().is_none_or(|first| first > self.now.steady) {
             return;
         }
         let events = &self.events;
-        let due = agenda.deadlines.take(self.now.steady, |due| super::schedule::is_live(events, due));
+        let due = schedule.deadlines.take(self.now.steady, |due| super::schedule::is_live(events, due));
         for due in &due {
             if let Some(mut tx) = self.tx(due.event, changes) {
                 tx.expire(due.hold);
@@ -369,18 +369,18 @@ impl SeatLedger {
                 tx.offer_seats();
             }
         }
-        // `take` has removed these deadlines from the agenda.
-        if let Some(agenda) = &mut self.agenda {
-            agenda.cancelled.clear();
+        // `take` has removed these deadlines from the schedule.
+        if let Some(schedule) = &mut self.schedule {
+            schedule.cancelled.clear();
         }
     }
 
     /// Fails every payment attempt whose deadline has passed, in order of deadline. So no fault of the provider keeps seats pinned.
     fn give_up(&mut self, changes: &mut Vec<Change>) {
         let now = self.now.steady;
-        while let Some((_, event, order)) = self.agenda.as_mut().and_then(|agenda| {
-            let due = agenda.give_ups.first().is_some_and(|due| due.0 <= now);
-            if due { agenda.give_ups.pop_first() } else { None }
+        while let Some((_, event, order)) = self.schedule.as_mut().and_then(|schedule| {
+            let due = schedule.give_ups.first().is_some_and(|due| due.0 <= now);
+            if due { schedule.give_ups.pop_first() } else { None }
         }) {
             if let Some(mut tx) = self.tx(event, changes) {
                 tx.give_up(order);
@@ -393,18 +393,20 @@ impl SeatLedger {
     fn forget(&mut self) {
         let Some(before) = forget_before(self.now.steady) else { return };
         let mut unused = Vec::new();
-        while let Some((_, event, hold)) = self.agenda.as_mut().and_then(|agenda| agenda.ended.pop_front_if(|ended| ended.0 <= before)) {
+        while let Some((_, event, hold)) =
+            self.schedule.as_mut().and_then(|schedule| schedule.ended.pop_front_if(|ended| ended.0 <= before))
+        {
             if let Some(mut tx) = self.tx(event, &mut unused) {
                 tx.forget(hold);
             }
         }
     }
 
-    /// Removes the deadlines that the command cancelled from the agenda.
+    /// Removes the deadlines that the command cancelled from the schedule.
     fn remove_cancelled_deadlines(&mut self) {
-        let Some(agenda) = &mut self.agenda else { return };
-        while let Some(due) = agenda.cancelled.pop() {
-            agenda.deadlines.cancel(due, |due| super::schedule::is_live(&self.events, due));
+        let Some(schedule) = &mut self.schedule else { return };
+        while let Some(due) = schedule.cancelled.pop() {
+            schedule.deadlines.cancel(due, |due| super::schedule::is_live(&self.events, due));
         }
     }
 }

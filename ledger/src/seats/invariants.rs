@@ -11,7 +11,7 @@ use super::event::EventSale;
 use super::hashes;
 use super::payments::receipts::PER_SECOND_MAX;
 use super::records::{AreaCell, Cell, Hold, TTLS_MAX, UserCount};
-use super::schedule::Agenda;
+use super::schedule::Schedule;
 use crate::digest::Accumulator;
 use crate::ids::UserId;
 use crate::limits::{HOLD_TTL_RANGE, OFFER_TTL_MAX};
@@ -52,7 +52,7 @@ impl SeatLedger {
         self.requests.check_invariants()?;
         self.blobs.check_invariants()?;
         self.check_outbox()?;
-        self.check_agenda()?;
+        self.check_schedule()?;
         self.audit.check()?;
         must!(self.recount_digest() == self.digest, "the digest of the records does not match");
         Ok(())
@@ -86,22 +86,22 @@ impl SeatLedger {
         Ok(())
     }
 
-    /// The agenda matches the records, and no hold is Active past its deadline.
-    fn check_agenda(&self) -> Check {
-        let Some(agenda) = &self.agenda else { return Ok(()) };
-        let fresh = Agenda::of(&self.events);
-        must!(fresh.deadlines.first() == agenda.deadlines.first(), "the next deadline does not match the holds");
+    /// The schedule matches the records, and no hold is Active past its deadline.
+    fn check_schedule(&self) -> Check {
+        let Some(schedule) = &self.schedule else { return Ok(()) };
+        let fresh = Schedule::of(&self.events);
+        must!(fresh.deadlines.first() == schedule.deadlines.first(), "the next deadline does not match the holds");
         must!(fresh.deadlines.first().is_none_or(|first| first > self.now.steady), "a hold is Active after its deadline");
-        must!((&fresh.queued, &fresh.owed) == (&agenda.queued, &agenda.owed), "the open attempts do not match the orders");
-        must!(fresh.give_ups == agenda.give_ups, "the deadlines of attempts do not match the orders");
-        must!(fresh.refunds == agenda.refunds, "the open refunds do not match the orders");
-        must!(fresh.pending_refunds == agenda.pending_refunds, "the pending refunds do not match the orders");
-        must!((&fresh.owing, &fresh.disputed) == (&agenda.owing, &agenda.disputed), "the orders that need attention do not match");
-        must!(fresh.backlog == agenda.backlog, "the backlog of refunds does not match the orders");
-        must!(agenda.cancelled.is_empty(), "cancelled deadlines were not processed");
-        let known: BTreeSet<_> = agenda.ended.iter().copied().collect();
+        must!((&fresh.queued, &fresh.owed) == (&schedule.queued, &schedule.owed), "the open attempts do not match the orders");
+        must!(fresh.give_ups == schedule.give_ups, "the deadlines of attempts do not match the orders");
+        must!(fresh.refunds == schedule.refunds, "the open refunds do not match the orders");
+        must!(fresh.pending_refunds == schedule.pending_refunds, "the pending refunds do not match the orders");
+        must!((&fresh.owing, &fresh.disputed) == (&schedule.owing, &schedule.disputed), "the orders that need attention do not match");
+        must!(fresh.backlog == schedule.backlog, "the backlog of refunds does not match the orders");
+        must!(schedule.cancelled.is_empty(), "cancelled deadlines were not processed");
+        let known: BTreeSet<_> = schedule.ended.iter().copied().collect();
         must!(known == fresh.ended.iter().copied().collect(), "the index of ended holds does not match the holds");
-        must!(agenda.ended.iter().map(|ended| ended.0).is_sorted(), "the index of ended holds is out of order");
+        must!(schedule.ended.iter().map(|ended| ended.0).is_sorted(), "the index of ended holds is out of order");
         Ok(())
     }
 }

@@ -65,7 +65,7 @@ use crate::level::Level;
 use crate::outbox::Outbox;
 use crate::requests::Requests;
 use crate::time::{Now, Timestamp};
-use schedule::Agenda;
+use schedule::Schedule;
 
 /// The state of one event group.
 #[derive(Debug, Default)]
@@ -86,11 +86,11 @@ pub struct SeatLedger {
     /// The digest of all records except those of `stubs`, `blobs`, `requests` and `audit`, which have their own.
     digest: Accumulator,
     /// `None` in a clone that has not applied a command yet.
-    agenda: Option<Agenda>,
+    schedule: Option<Schedule>,
 }
 
 impl Clone for SeatLedger {
-    /// Shares all chunks with the original. The agenda is left out; the clone rebuilds it when it applies a command.
+    /// Shares all chunks with the original. The schedule is left out; the clone rebuilds it when it applies a command.
     fn clone(&self) -> Self {
         Self {
             now: self.now,
@@ -103,7 +103,7 @@ impl Clone for SeatLedger {
             outbox: self.outbox.clone(),
             audit: self.audit.clone(),
             digest: self.digest,
-            agenda: None,
+            schedule: None,
         }
     }
 }

@@ -1,5 +1,5 @@
-//! The agenda of an event group: what waits for time or for the payment provider. Derived from the records. A clone of the ledger does not
-//! have it, and rebuilds it when it applies a command.
+//! The schedule of an event group: what waits for time or for the payment provider. Derived from the records. A clone of the ledger does
+//! not have it, and rebuilds it when it applies a command.
 
 use alloc::collections::{BTreeMap, BTreeSet, VecDeque};
 use alloc::sync::Arc;
@@ -13,7 +13,7 @@ use crate::states::{AttemptState, HoldState, RefundState, SaleState};
 use crate::time::{Steady, Timestamp};
 
 #[derive(Debug, Default)]
-pub(crate) struct Agenda {
+pub(crate) struct Schedule {
     /// Deadlines of Active holds.
     pub(crate) deadlines: Deadlines,
     /// Deadlines that the running command cancelled. They are removed when it ends.
@@ -38,10 +38,10 @@ pub(crate) struct Agenda {
     pub(crate) backlog: BTreeSet<(EventId, OrderId)>,
 }
 
-impl Agenda {
-    /// Builds the agenda from the records.
+impl Schedule {
+    /// Builds the schedule from the records.
     pub(crate) fn of(events: &BTreeMap<EventId, Arc<EventSale>>) -> Self {
-        let mut agenda = Self::default();
+        let mut schedule = Self::default();
         let mut due = Vec::new();
         let mut ended = Vec::new();
         for (&event, sale) in events {
@@ -53,18 +53,18 @@ impl Agenda {
                 }
             }
             for order in sale.orders.sorted().into_iter().map(|(_, order)| order) {
-                order.attempts.iter().for_each(|attempt| agenda.schedule_attempt(event, order.id, attempt));
-                agenda.note_refunds(event, order);
+                order.attempts.iter().for_each(|attempt| schedule.note_attempt(event, order.id, attempt));
+                schedule.note_refunds(event, order);
                 if sale.head.state == SaleState::Cancelled && order.has_valid_ticket() {
-                    agenda.backlog.insert((event, order.id));
+                    schedule.backlog.insert((event, order.id));
                 }
             }
         }
         due.sort_unstable();
-        due.into_iter().for_each(|due| agenda.deadlines.push(due));
+        due.into_iter().for_each(|due| schedule.deadlines.push(due));
         ended.sort_unstable();
-        agenda.ended = ended.into();
-        agenda
+        schedule.ended = ended.into();
+        schedule
     }
 
     /// The next time at which a hold expires or an attempt is given up.
@@ -74,7 +74,7 @@ impl Agenda {
     }
 
     /// Updates the entries of an attempt. The caller has removed its previous deadline.
-    pub(crate) fn schedule_attempt(&mut self, event: EventId, order: OrderId, attempt: &Attempt) {
+    pub(crate) fn note_attempt(&mut self, event: EventId, order: OrderId, attempt: &Attempt) {
         set(&mut self.queued, (attempt.started_at, attempt.id, event, order), attempt.state == AttemptState::Queued);
         set(&mut self.owed, (attempt.id, event, order), attempt.is_open() && !attempt.is_live());
         if attempt.is_live() {

@@ -1,4 +1,4 @@
-//! The operations that change an event's records. They keep the digest, the counters, the board and the agenda consistent, and emit most
+//! The operations that change an event's records. They keep the digest, the counters, the board and the schedule consistent, and emit most
 //! changes as a `Change`. The commands are built from them.
 
 use alloc::vec::Vec;
@@ -7,7 +7,7 @@ use super::deadlines::Due;
 use super::event::EventSale;
 use super::hashes;
 use super::records::{Cell, Counts, Hold, Item, UserCount};
-use super::schedule::Agenda;
+use super::schedule::Schedule;
 use crate::command::Delivery;
 use crate::digest::Accumulator;
 use crate::ids::{AttemptId, HoldId, OrderId, UserId};
@@ -30,7 +30,7 @@ pub(crate) struct Transaction<'a> {
     pub(crate) sale: &'a mut EventSale,
     pub(crate) digest: &'a mut Accumulator,
     pub(crate) outbox: &'a mut Outbox,
-    pub(crate) agenda: &'a mut Agenda,
+    pub(crate) schedule: &'a mut Schedule,
     pub(crate) changes: &'a mut Vec<Change>,
 }
 
@@ -151,7 +151,7 @@ impl Transaction<'_> {
         });
         if added {
             self.digest.add(hash);
-            self.agenda.deadlines.push(due);
+            self.schedule.deadlines.push(due);
             self.sale.count_origin(origin, count.into());
         }
         added
@@ -162,7 +162,7 @@ impl Transaction<'_> {
         self.changes.push(Change::Hold { event: self.sale.id, hold, user, state });
     }
 
-    /// Changes a hold. Its deadline is on the agenda while it is Active.
+    /// Changes a hold. Its deadline is on the schedule while it is Active.
     pub(crate) fn change_hold(&mut self, id: HoldId, change: impl FnOnce(&mut Hold)) {
         let event = self.sale.id;
         let Some(hold) = self.sale.holds.get_mut(&id) else { return };
@@ -173,14 +173,14 @@ impl Transaction<'_> {
         let due = |at| Due { at, hold: id, event };
         if before != (hold.state, hold.expires_at) {
             if before.0 == HoldState::Active {
-                self.agenda.cancelled.push(due(before.1));
+                self.schedule.cancelled.push(due(before.1));
             }
             if hold.state == HoldState::Active {
-                self.agenda.deadlines.push(due(hold.expires_at));
+                self.schedule.deadlines.push(due(hold.expires_at));
             }
         }
         if hold.ended_at.0 != 0 {
-            self.agenda.ended.push_back((hold.ended_at, event, id));
+            self.schedule.ended.push_back((hold.ended_at, event, id));
         }
         let (user, state, is_offer) = (hold.user, hold.state, hold.is_offer);
         self.emit_hold(id, user, state);
@@ -259,7 +259,7 @@ impl Transaction<'_> {
         let Some(place) = order.attempt(attempt) else { return };
         let was_live = order.attempts[place].is_live();
         if was_live {
-            self.agenda.give_ups.remove(&(order.attempts[place].deadline, event, id));
+            self.schedule.give_ups.remove(&(order.attempts[place].deadline, event, id));
         }
         self.change_order(id, |order| {
             let attempt = &mut order.attempts[place];
@@ -269,7 +269,7 @@ impl Transaction<'_> {
             }
         });
         let Some(changed) = self.sale.orders.get(&id).map(|order| &order.attempts[place]) else { return };
-        self.agenda.schedule_attempt(event, id, changed);
+        self.schedule.note_attempt(event, id, changed);
         self.changes.push(Change::Attempt { event, order: id, attempt, state: changed.state });
     }
 

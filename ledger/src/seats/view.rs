@@ -4,7 +4,7 @@ use alloc::collections::BTreeSet;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::schedule::Agenda;
+use super::schedule::Schedule;
 use super::{EventSale, OrderView, SeatLedger};
 use crate::command::Delivery;
 use crate::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, TicketId, UserId};
@@ -64,8 +64,8 @@ impl SeatLedger {
     /// cancelled, ordered by id. The cost is proportional to the size of the result.
     pub fn open_attempts(&self, pinned: usize, owed: usize) -> Vec<OpenAttempt> {
         let mut open = self.attempts_ending_by(Steady(u64::MAX), pinned);
-        self.with_agenda(|agenda| {
-            open.extend(agenda.owed.iter().take(owed).filter_map(|&(attempt, event, order)| self.open_attempt(event, order, attempt)))
+        self.with_schedule(|schedule| {
+            open.extend(schedule.owed.iter().take(owed).filter_map(|&(attempt, event, order)| self.open_attempt(event, order, attempt)))
         });
         open
     }
@@ -73,15 +73,15 @@ impl SeatLedger {
     /// The first `max` of the attempts that are given up by this time unless they are decided.
     pub fn attempts_ending_by(&self, time: Steady, max: usize) -> Vec<OpenAttempt> {
         let last = |event, order| self.open_attempt(event, order, self.event(event)?.orders.get(&order)?.attempts.last()?.id);
-        self.with_agenda(|agenda| {
-            agenda.give_ups.iter().take_while(|due| due.0 <= time).take(max).filter_map(|due| last(due.1, due.2)).collect()
+        self.with_schedule(|schedule| {
+            schedule.give_ups.iter().take_while(|due| due.0 <= time).take(max).filter_map(|due| last(due.1, due.2)).collect()
         })
     }
 
     /// The `max` attempts that have waited longest for the provider's rate limit.
     pub fn queued_attempts(&self, max: usize) -> Vec<OpenAttempt> {
-        self.with_agenda(|agenda| {
-            agenda.queued.iter().take(max).filter_map(|&(_, attempt, event, order)| self.open_attempt(event, order, attempt)).collect()
+        self.with_schedule(|schedule| {
+            schedule.queued.iter().take(max).filter_map(|&(_, attempt, event, order)| self.open_attempt(event, order, attempt)).collect()
         })
     }
 
@@ -97,12 +97,12 @@ impl SeatLedger {
 
     /// Refunds to request from the provider, ordered by id, at most `max`. Their payments have been captured.
     pub fn open_refunds(&self, max: usize) -> Vec<OpenRefund> {
-        self.with_agenda(|agenda| self.refunds_of(&agenda.refunds, RefundId(0), max))
+        self.with_schedule(|schedule| self.refunds_of(&schedule.refunds, RefundId(0), max))
     }
 
     /// Refunds that are pending at the provider, ordered by id: at most `max`, starting at `from`.
     pub fn pending_refunds(&self, from: RefundId, max: usize) -> Vec<OpenRefund> {
-        self.with_agenda(|agenda| self.refunds_of(&agenda.pending_refunds, from, max))
+        self.with_schedule(|schedule| self.refunds_of(&schedule.pending_refunds, from, max))
     }
 
     /// One refund of a captured payment, in any state.
@@ -117,23 +117,23 @@ impl SeatLedger {
     /// The number of orders whose buyers lack money because a refund failed. Money that waits at the box office is no fault.
     pub fn owing_count(&self) -> usize {
         let order = |&(event, order): &(EventId, OrderId)| self.event(event)?.order_ref(order);
-        self.with_agenda(|agenda| agenda.owing.iter().filter_map(order).filter(|order| order.in_person.is_none()).count())
+        self.with_schedule(|schedule| schedule.owing.iter().filter_map(order).filter(|order| order.in_person.is_none()).count())
     }
 
     /// The number of orders with an undecided dispute.
     pub fn disputed_count(&self) -> usize {
-        self.with_agenda(|agenda| agenda.disputed.len())
+        self.with_schedule(|schedule| schedule.disputed.len())
     }
 
     /// The numbers of an event's orders with a failed refund that is still owed, and with an undecided dispute.
     pub fn open_incidents(&self, event: EventId) -> (usize, usize) {
         let orders = (event, OrderId(0))..=(event, OrderId(u128::MAX));
-        self.with_agenda(|agenda| (agenda.owing.range(orders.clone()).count(), agenda.disputed.range(orders.clone()).count()))
+        self.with_schedule(|schedule| (schedule.owing.range(orders.clone()).count(), schedule.disputed.range(orders.clone()).count()))
     }
 
     /// The first cancelled event with orders that still have to be refunded.
     pub fn refund_backlog(&self) -> Option<EventId> {
-        self.with_agenda(|agenda| agenda.backlog.first().map(|first| first.0))
+        self.with_schedule(|schedule| schedule.backlog.first().map(|first| first.0))
     }
 
     /// Whether the plan is stored completely, so that events can be created on it.
@@ -160,10 +160,10 @@ impl SeatLedger {
         self.outbox.undelivered(user)
     }
 
-    fn with_agenda<T>(&self, select: impl FnOnce(&Agenda) -> T) -> T {
-        match &self.agenda {
-            Some(agenda) => select(agenda),
-            None => select(&Agenda::of(&self.events)),
+    fn with_schedule<T>(&self, select: impl FnOnce(&Schedule) -> T) -> T {
+        match &self.schedule {
+            Some(schedule) => select(schedule),
+            None => select(&Schedule::of(&self.events)),
         }
     }
 

@@ -19,8 +19,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::mpsc::{SyncSender, TrySendError, sync_channel};
 
+use boxoffice_cluster_config::critical;
 use boxoffice_cluster_config::ids::GroupId;
-use boxoffice_cluster_config::vital;
 use boxoffice_ledger::model::change::{Change, ChangeId};
 use boxoffice_ledger::model::journal::{JournalRow, is_public};
 use boxoffice_ledger::time::Timestamp;
@@ -91,7 +91,7 @@ impl Journal {
         }
         let (queue, items) = sync_channel(WAITING_MAX);
         let (waker, news) = watch::channel(0);
-        std::thread::Builder::new().name("journal".into()).spawn(move || vital::run(|| writer::run(&items, &journals, &waker)))?;
+        std::thread::Builder::new().name("journal".into()).spawn(move || critical::run(|| writer::run(&items, &journals, &waker)))?;
         Ok(Self { queue, lanes, news })
     }
 

@@ -29,9 +29,9 @@ const USED_SHARE: f64 = 0.96;
 const BACKOFF_SHARE: f64 = 0.8;
 const DOUBLING_S: f64 = 10.0;
 
-/// The node that keeps the cluster's reservations.
+/// The rate limiter of the whole cluster: one node keeps all reservations.
 #[async_trait]
-pub trait Arbiter: Send + Sync {
+pub trait GlobalLimiter: Send + Sync {
     /// Calls [`Pacer::reserve`] there.
     async fn reserve(&self, endpoint: &str, ahead: Duration) -> Option<Duration>;
 }
@@ -40,7 +40,7 @@ pub trait Arbiter: Send + Sync {
 pub struct Pacer {
     limits: RateLimits,
     /// Without one, this node keeps its own reservations.
-    pub arbiter: OnceLock<Weak<dyn Arbiter>>,
+    pub global_limiter: OnceLock<Weak<dyn GlobalLimiter>>,
     account: Mutex<Schedule>,
     endpoints: Mutex<BTreeMap<String, Endpoint>>,
     refused: AtomicU64,
@@ -146,8 +146,8 @@ impl Pacer {
 
     async fn reserve_everywhere(&self, endpoint: &str, ahead: Duration) -> Option<Duration> {
         let own = self.with_endpoint(endpoint, |endpoint| endpoint.reserve_throttled(ahead))?;
-        let shared = match self.arbiter.get().filter(|_| self.limits != RateLimits::default()).and_then(Weak::upgrade) {
-            Some(arbiter) => arbiter.reserve(endpoint, ahead).await?,
+        let shared = match self.global_limiter.get().filter(|_| self.limits != RateLimits::default()).and_then(Weak::upgrade) {
+            Some(limiter) => limiter.reserve(endpoint, ahead).await?,
             None => self.reserve(endpoint, ahead)?,
         };
         Some(own.max(shared))

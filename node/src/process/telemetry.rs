@@ -3,7 +3,7 @@
 use std::backtrace::{Backtrace, BacktraceStatus};
 use std::io::IsTerminal;
 
-use boxoffice_cluster_config::vital;
+use boxoffice_cluster_config::critical;
 use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
 use tracing_subscriber::{EnvFilter, Layer, Registry};
@@ -25,7 +25,7 @@ pub fn start(exporter: Option<Exporter>) {
             stderr::print(&backtrace.to_string());
         }
     }));
-    vital::enable(|reason| {
+    critical::enable(|reason| {
         tracing::error!(reason, "aborting");
         stderr::flush();
     });

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{BackendResult, Context, Freshness};
+use boxoffice_cluster_config::critical;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_cluster_config::request_tag::RequestTag;
-use boxoffice_cluster_config::vital;
 use boxoffice_ledger::machine::Machine;
 use tokio::task::{JoinError, JoinSet};
 
@@ -34,7 +34,7 @@ pub fn start(service: &Arc<Service>) {
         workers.spawn(accounts::erasure_worker::resume(Arc::clone(service), group));
         workers.spawn(accounts::erasure_worker::erase_guests(Arc::clone(service), group));
     }
-    tokio::spawn(vital::task(pass_on_panics(workers)));
+    tokio::spawn(critical::task(pass_on_panics(workers)));
 }
 
 /// Starts the workers that only use ledgers, their files and the payment provider. They have no threads or connections of their own.

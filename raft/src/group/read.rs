@@ -4,8 +4,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use boxoffice_cluster_config::critical;
 use boxoffice_cluster_config::request_tag::RequestTag;
-use boxoffice_cluster_config::vital;
 use openraft::raft::linearizable_read::LinearizerOption;
 use tokio::sync::oneshot;
 use tokio::time::{Instant, timeout};
@@ -33,7 +33,7 @@ pub async fn read_point(core: &Arc<GroupCore>, request: RequestTag) -> ReadPoint
         !std::mem::replace(&mut waiting.running, true)
     };
     if start {
-        core.runtime.spawn(vital::task(rounds(core.clone())));
+        core.runtime.spawn(critical::task(rounds(core.clone())));
     }
     point.await.unwrap_or(Err(ReadError::ShuttingDown))
 }

@@ -8,7 +8,7 @@
 //!       |                          ^
 //!       v reads                    | spare segments, free space
 //!  memory: places of all           |
-//!  entries, recent entries    Keeper (a second thread)
+//!  entries, recent entries    Preallocator (a second thread)
 //! ```
 //!
 //! **Why one log**: fdatasync is the expensive part of a write, so all groups share it. While one runs, the next frame accumulates; there
@@ -31,14 +31,14 @@
 //!
 //! **A failed write or fdatasync** calls `LogOptions::on_fatal`, which by default aborts the process: it is unknown what is on the disk.
 //!
-//! Reading order: `types`, `format`, `memory`, `durable`, `shared`, `writer`, `segments`, `keeper`, `reclaim`, `recovery`, `reader`,
+//! Reading order: `types`, `format`, `memory`, `durable`, `shared`, `writer`, `segments`, `preallocator`, `reclaim`, `recovery`, `reader`,
 //! `view`, `salvage`.
 
 mod durable;
 mod format;
 pub(crate) mod fuzz;
-mod keeper;
 mod memory;
+mod preallocator;
 mod reader;
 mod reclaim;
 mod recovery;
@@ -61,8 +61,8 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 
 use crate::disk::Disk;
-use keeper::Keeper;
 use memory::{Cell, Memory};
+use preallocator::Preallocator;
 use recovery::Recovered;
 use runs::Runs;
 pub use salvage::Salvage;
@@ -113,15 +113,16 @@ impl Log {
     /// # Errors
     /// See `open`.
     pub fn open_with(disk: Arc<dyn Disk>, options: LogOptions, spawn: &dyn Spawn) -> Result<Self, LogError> {
-        let (log, writer, keeper) = Self::open_parts(disk, options)?;
+        let (log, writer, preallocator) = Self::open_parts(disk, options)?;
         let dir = log.handle.shared.options.dir.clone();
-        let started = spawn.spawn("log-writer", Box::pin(writer.run())).and_then(|()| spawn.spawn("log-keeper", Box::pin(keeper.run())));
+        let started =
+            spawn.spawn("log-writer", Box::pin(writer.run())).and_then(|()| spawn.spawn("log-prealloc", Box::pin(preallocator.run())));
         started.map_err(|error| LogError::io("start the threads of the log in", &dir, error))?;
         Ok(log)
     }
 
     /// Opens the log without starting its loops.
-    fn open_parts(disk: Arc<dyn Disk>, mut options: LogOptions) -> Result<(Self, Writer, Keeper), LogError> {
+    fn open_parts(disk: Arc<dyn Disk>, mut options: LogOptions) -> Result<(Self, Writer, Preallocator), LogError> {
         options.segment_bytes = options.segment_bytes.clamp(SEGMENT_BYTES_MIN, 2 << 30);
         options.short_segment_bytes = options.short_segment_bytes.clamp(SEGMENT_BYTES_MIN, options.segment_bytes);
         let shared = Arc::new(Shared::new(disk, options)?);
@@ -129,8 +130,8 @@ impl Log {
             Some(recovered) => Self::resume(&shared, recovered)?,
             None => Self::begin(&shared)?,
         };
-        let keeper = Keeper::new(Arc::clone(&shared));
-        Ok((Self { handle: Arc::new(Handle { shared }) }, writer, keeper))
+        let preallocator = Preallocator::new(Arc::clone(&shared));
+        Ok((Self { handle: Arc::new(Handle { shared }) }, writer, preallocator))
     }
 
     /// Creates a new log with one short segment, so that a new node starts quickly.

@@ -1,4 +1,4 @@
-//! State shared by the handles, the writer and the keeper of a log: the groups in memory, the queue to the writer, the files and the
+//! State shared by the handles, the writer and the preallocator of a log: the groups in memory, the queue to the writer, the files and the
 //! counters.
 //!
 //! Locks are taken in the order group, queue; none is held during I/O or while a callback runs.
@@ -115,7 +115,7 @@ pub(super) struct Shared {
     step_began: Mutex<Option<Instant>>,
     /// Wakes the writer.
     pub work: Notify,
-    /// Wakes the keeper.
+    /// Wakes the preallocator.
     pub keep: Notify,
     full: AtomicBool,
     pub pinning: Mutex<Vec<u32>>,

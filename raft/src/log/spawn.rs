@@ -4,7 +4,7 @@ use std::io;
 use std::pin::Pin;
 use std::thread;
 
-use boxoffice_cluster_config::vital;
+use boxoffice_cluster_config::critical;
 
 /// Starts the loops of the log.
 pub trait Spawn {
@@ -22,7 +22,7 @@ pub struct Threads;
 impl Spawn for Threads {
     fn spawn(&self, name: &'static str, work: Pin<Box<dyn Future<Output = ()> + Send>>) -> io::Result<()> {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_time().build()?;
-        thread::Builder::new().name(name.into()).spawn(move || runtime.block_on(vital::task(work)))?;
+        thread::Builder::new().name(name.into()).spawn(move || runtime.block_on(critical::task(work)))?;
         Ok(())
     }
 }

@@ -4,7 +4,7 @@ use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
 use crate::histogram::Meter;
 
-/// Updated by the writer and the keeper, read by any thread.
+/// Updated by the writer and the preallocator, read by any thread.
 #[derive(Default)]
 pub(super) struct Stats {
     pub frames: AtomicU64,

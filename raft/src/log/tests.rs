@@ -19,7 +19,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use parking_lot::Mutex;
 
-use super::keeper::{Keeper, Next};
+use super::preallocator::{Next, Preallocator};
 use super::writer::{Step, Writer};
 use super::{Entry, EntryId, GroupLog, Log, LogError, LogOptions};
 use crate::disk::{Disk, RealDisk, SimDisk};
@@ -32,7 +32,7 @@ struct TestLog {
     disk: SimDisk,
     log: Log,
     writer: Writer,
-    keeper: Keeper,
+    preallocator: Preallocator,
     fatal: Arc<Mutex<Vec<String>>>,
 }
 
@@ -50,8 +50,8 @@ impl TestLog {
         let fatal = Arc::new(Mutex::new(Vec::new()));
         let seen = Arc::clone(&fatal);
         let options = LogOptions { on_fatal: Arc::new(move |error| seen.lock().push(error.to_string())), ..options };
-        let (log, writer, keeper) = Log::open_parts(Arc::new(disk.clone()), options)?;
-        Ok(Self { disk: disk.clone(), log, writer, keeper, fatal })
+        let (log, writer, preallocator) = Log::open_parts(Arc::new(disk.clone()), options)?;
+        Ok(Self { disk: disk.clone(), log, writer, preallocator, fatal })
     }
 
     /// Runs the writer until it has nothing to do.
@@ -64,10 +64,10 @@ impl TestLog {
         }
     }
 
-    /// Also writes the changes that are held back, and runs the keeper until it is done.
+    /// Also writes the changes that are held back, and runs the preallocator until it is done.
     fn settle_all(&mut self) {
         while self.writer.step(true) == Step::Worked {}
-        while matches!(self.keeper.step(), Next::After(_)) {}
+        while matches!(self.preallocator.step(), Next::After(_)) {}
     }
 
     /// Closes and reopens the log.

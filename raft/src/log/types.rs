@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use boxoffice_cluster_config::vital;
+use boxoffice_cluster_config::critical;
 use bytes::Bytes;
 
 use crate::histogram::Durations;
@@ -114,7 +114,7 @@ impl LogOptions {
             space_check: Duration::from_millis(250),
             on_fatal: Arc::new(|error| {
                 tracing::error!(%error, "log failed");
-                vital::abort("only a restart can determine what is on the disk");
+                critical::abort("only a restart can determine what is on the disk");
             }),
         }
     }

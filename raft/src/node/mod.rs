@@ -11,9 +11,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
+use boxoffice_cluster_config::critical;
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_cluster_config::ids::{ClusterId, GroupId, NodeId};
-use boxoffice_cluster_config::vital;
 use futures::future::join_all;
 use parking_lot::Mutex;
 use tokio::net::TcpListener;
@@ -304,7 +304,7 @@ impl Inner {
             let served = serve(listener, acceptor, inner.handler.clone(), std::future::pending());
             inner.spawn(async move {
                 if let Err(error) = served.await {
-                    vital::abort(&format!("peers can no longer reach this node: {error}"));
+                    critical::abort(&format!("peers can no longer reach this node: {error}"));
                 }
             });
         }
@@ -343,7 +343,7 @@ impl Inner {
     }
 
     fn spawn(&self, task: impl Future<Output = ()> + Send + 'static) {
-        self.running.tasks.lock().push(tokio::spawn(vital::task(task)).abort_handle());
+        self.running.tasks.lock().push(tokio::spawn(critical::task(task)).abort_handle());
     }
 
     async fn stop(&self) {

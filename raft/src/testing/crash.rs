@@ -34,7 +34,7 @@ pub fn hit(name: &str) {
     };
     if is_due {
         tracing::error!(point = name, "crash point reached, aborting");
-        boxoffice_cluster_config::vital::abort(name);
+        boxoffice_cluster_config::critical::abort(name);
     }
 }
 

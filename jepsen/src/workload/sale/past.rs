@@ -104,11 +104,11 @@ impl PastEvents {
             verdict.anomalies.push(Anomaly::new(name, detail, Vec::new()));
         }
         for (file, group) in newest {
-            let (holders, mut keepers) = (shared.cluster.holders(group), self.nodes(shared));
-            keepers.retain(|node| has_file(&shared.cluster, *node, &file));
+            let (holders, mut with_file) = (shared.cluster.holders(group), self.nodes(shared));
+            with_file.retain(|node| has_file(&shared.cluster, *node, &file));
             *verdict.counts.entry("archive files looked up on all nodes".into()).or_default() += 1;
-            if !keepers.iter().eq(holders.iter().filter(|node| shared.cluster.is_running(**node))) {
-                let detail = format!("{file} is on the nodes {keepers:?}, but {holders:?} hold group {group}");
+            if !with_file.iter().eq(holders.iter().filter(|node| shared.cluster.is_running(**node))) {
+                let detail = format!("{file} is on the nodes {with_file:?}, but {holders:?} hold group {group}");
                 verdict.anomalies.push(Anomaly::new("archive_file_misplaced", detail, Vec::new()));
             }
         }

@@ -165,9 +165,9 @@ impl SeatLedger {
         self.stubs.put(stub);
         self.events.remove(&event);
         self.digest.remove(digest.0);
-        // A settled event has nothing else on the agenda.
-        if let Some(agenda) = &mut self.agenda {
-            agenda.ended.retain(|ended| ended.1 != event);
+        // A settled event has nothing else on the schedule.
+        if let Some(schedule) = &mut self.schedule {
+            schedule.ended.retain(|ended| ended.1 != event);
         }
         changes.push(Change::Archive { event });
         Ok(())

@@ -46,7 +46,7 @@ impl Transaction<'_> {
             }
             let event = self.sale.id;
             let orders = self.sale.orders.sorted().into_iter();
-            self.agenda.backlog.extend(orders.filter(|(_, order)| order.has_valid_ticket()).map(|(&id, _)| (event, id)));
+            self.schedule.backlog.extend(orders.filter(|(_, order)| order.has_valid_ticket()).map(|(&id, _)| (event, id)));
         }
         Ok(SeatOutcome::Sale(next))
     }

@@ -92,9 +92,9 @@ impl Transaction<'_> {
         }
         self.drop_offers(id, ordinals);
         let Some(order) = self.sale.orders.get(&id) else { return };
-        self.agenda.note_refunds(event, order);
+        self.schedule.note_refunds(event, order);
         if !order.has_valid_ticket() {
-            self.agenda.backlog.remove(&(event, id));
+            self.schedule.backlog.remove(&(event, id));
         }
         let mut records = Vec::with_capacity(ordinals.len() + 1);
         records.push(self.sale.order_delivery(order));
@@ -113,7 +113,7 @@ impl Transaction<'_> {
         }
         let event = self.sale.id;
         let from = (event, OrderId(0));
-        let backlog = self.agenda.backlog.range(from..).take_while(|next| next.0 == event);
+        let backlog = self.schedule.backlog.range(from..).take_while(|next| next.0 == event);
         let next: Vec<OrderId> = backlog.take(limit as usize).map(|next| next.1).collect();
         for order in next {
             let (refund, reason) = (refund_of_cancellation(order), "the event is cancelled");
@@ -212,7 +212,7 @@ impl Transaction<'_> {
 
     pub(super) fn schedule_refunds(&mut self, order: OrderId) {
         if let Some(order) = self.sale.orders.get(&order) {
-            self.agenda.note_refunds(self.sale.id, order);
+            self.schedule.note_refunds(self.sale.id, order);
         }
     }
 

@@ -24,7 +24,7 @@ use boxoffice_macros::async_trait;
 use tokio::sync::{Mutex, Semaphore};
 
 use crate::payments::health::EventStats;
-use crate::payments::pacer::{Arbiter, Pacer};
+use crate::payments::pacer::{GlobalLimiter, Pacer};
 use crate::payments::{NoResponse, PaymentProvider, Payments};
 use crate::service::{Service, context_of_system};
 
@@ -66,7 +66,7 @@ impl State {
 }
 
 #[async_trait]
-impl Arbiter for Service {
+impl GlobalLimiter for Service {
     async fn reserve(&self, endpoint: &str, ahead: Duration) -> Option<Duration> {
         let cx = Context { deadline: Instant::now() + RESERVATION_TIME, ..context_of_system() };
         let reserved = self.ask_leader(cx, CATALOG).reserve_provider_call(endpoint.to_owned(), ahead).await;

@@ -111,7 +111,7 @@ impl Workload {
                 return self.collect();
             }
             _ => {
-                rig.keeper.step();
+                rig.preallocator.step();
                 return;
             }
         }
@@ -164,7 +164,7 @@ fn reopen_under_fire(disk: &SimDisk, rng: &mut Rng, cuts: u64, what: &str) -> Te
     for cut in 0..cuts {
         disk.crash_at(1 + rng.u64(..6));
         if let Ok(mut rig) = TestLog::open(disk, crash_options()) {
-            rig.keeper.step();
+            rig.preallocator.step();
             drop(rig);
         }
         if rng.u64(..2) == 0 {

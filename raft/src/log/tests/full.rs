@@ -13,7 +13,7 @@ fn queue(rig: &mut TestLog, acks: &Acks<u64>, indexes: std::ops::Range<u64>) -> 
         rig.group(1).append(entries(1, 1, index..index + 1, 500), acks.done(index));
     }
     let step = rig.settle();
-    rig.keeper.step();
+    rig.preallocator.step();
     step
 }
 
@@ -28,7 +28,7 @@ fn a_full_disk_stops_proposals_keeps_reads_and_heals() {
     assert!(rig.log.writable());
 
     disk.set_capacity(Some(disk.used() + (40 << 10) - 1));
-    rig.keeper.step();
+    rig.preallocator.step();
     assert!(!rig.log.writable(), "less room than the minimum: no new proposals");
     assert_eq!(queue(&mut rig, &acks, 11..31), Step::Idle { held: false }, "what was accepted is still written");
     assert_eq!(acks.ok().len(), 30);

@@ -17,7 +17,7 @@ enum Call {
     Drop { group: u32 },
     Read { group: u32, skip: u64, bytes_max: usize },
     Step { flush: bool },
-    Keep,
+    Preallocate,
     Reopen,
 }
 
@@ -50,7 +50,7 @@ fn call() -> impl Strategy<Value = Call> {
         1 => group.clone().prop_map(|group| Call::Drop { group }),
         3 => (group, 0..9u64, 0..3000usize).prop_map(|(group, skip, bytes_max)| Call::Read { group, skip, bytes_max }),
         5 => any::<bool>().prop_map(|flush| Call::Step { flush }),
-        3 => Just(Call::Keep),
+        3 => Just(Call::Preallocate),
         1 => Just(Call::Reopen),
     ]
 }
@@ -102,7 +102,7 @@ impl Run {
             }
             Call::Read { group, skip, bytes_max } => self.read(group, skip, bytes_max),
             Call::Step { flush } => drop(self.rig().writer.step(flush)),
-            Call::Keep => drop(self.rig().keeper.step()),
+            Call::Preallocate => drop(self.rig().preallocator.step()),
             Call::Reopen => self.rig = self.rig.take().map(|rig| rig.reopen(run_options())),
         }
     }

@@ -38,7 +38,7 @@ fn an_unsynced_purge_keeps_the_segment() {
     let segments = segment_paths(&rig.disk);
     rig.group(1).purge(id(1, 100));
     assert_eq!(rig.settle(), Step::Idle { held: true });
-    rig.keeper.step();
+    rig.preallocator.step();
     assert_eq!(segment_paths(&rig.disk), segments);
     rig.settle_all();
     assert_eq!(segment_paths(&rig.disk).len(), 1);
@@ -128,7 +128,7 @@ fn moving_survives_a_power_cut_at_every_operation() {
             group.purge(id(1, next + 3));
             next += 5;
             rig.settle();
-            rig.keeper.step();
+            rig.preallocator.step();
         }
         let done = !disk.is_down();
         drop(rig);

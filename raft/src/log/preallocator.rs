@@ -1,5 +1,5 @@
-//! The keeper does the work that the writer must not wait for: it creates spare segments of zeros, recycles old ones, and checks the free
-//! space.
+//! The preallocator does the work that the writer must not wait for: it creates spare segments of zeros, recycles old ones, and checks the
+//! free space.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
@@ -14,7 +14,7 @@ use super::types::LogError;
 const SPARES: u64 = 1;
 
 /// The second loop of the log.
-pub(super) struct Keeper {
+pub(super) struct Preallocator {
     shared: Arc<Shared>,
     making: Option<PendingSegment>,
     _running: LoopGuard,
@@ -30,7 +30,7 @@ pub(super) enum Next {
     Stop,
 }
 
-impl Keeper {
+impl Preallocator {
     pub fn new(shared: Arc<Shared>) -> Self {
         let running = shared.loop_guard();
         Self { shared, making: None, _running: running }
