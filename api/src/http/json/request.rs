@@ -15,6 +15,8 @@ use crate::http::text;
 /// One line of text that is not blank.
 pub const LINE: &str = r"^[^\x00-\x1f\x7f-\x9f]*\S[^\x00-\x1f\x7f-\x9f]*$";
 
+type PathError = serde_path_to_error::Error<serde_json::Error>;
+
 /// Parses a JSON body, and normalises its strings. An empty body counts as `{}`.
 ///
 /// # Errors
@@ -27,7 +29,7 @@ pub fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, HttpProblem> {
     }
     match serde_json::from_slice(body) {
         Ok(value) => Ok(value),
-        Err(error) if error.classify() == Category::Data => Err(wrong_field::<T>(body)),
+        Err(error) if error.classify() == Category::Data => Err(wrong_field(body, find_error::<T>(body))),
         Err(error) => Err(HttpProblem::new(Code::MalformedRequest, format!("The body is not valid JSON: {error}."))),
     }
 }
@@ -44,14 +46,19 @@ fn no_object(body: &[u8]) -> HttpProblem {
     }
 }
 
-/// Parses the body again, with a slower parser that reports which field is wrong.
+/// Parses the body again, with a slower parser that reports which field is wrong. It is compiled for each type of body, so it does no more.
 #[cold]
-fn wrong_field<T: DeserializeOwned>(body: &[u8]) -> HttpProblem {
+fn find_error<T: DeserializeOwned>(body: &[u8]) -> Option<PathError> {
+    serde_path_to_error::deserialize::<_, T>(&mut serde_json::Deserializer::from_slice(body)).err()
+}
+
+/// Describes the result of [`find_error`].
+#[cold]
+fn wrong_field(body: &[u8], error: Option<PathError>) -> HttpProblem {
     if let Err(error) = serde_json::from_slice::<IgnoredAny>(body) {
         return HttpProblem::new(Code::MalformedRequest, format!("The body is not valid JSON: {error}."));
     }
-    let mut deserializer = serde_json::Deserializer::from_slice(body);
-    let Err(error) = serde_path_to_error::deserialize::<_, T>(&mut deserializer) else {
+    let Some(error) = error else {
         return HttpProblem::new(Code::MalformedRequest, "The body contains data after the JSON object.");
     };
     let mut pointer = String::new();
