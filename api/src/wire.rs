@@ -20,6 +20,9 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::{Value, json};
 use strum::VariantNames;
 
+/// One line of text that is not blank.
+pub const LINE: &str = r"^[^\x00-\x1f\x7f-\x9f]*\S[^\x00-\x1f\x7f-\x9f]*$";
+
 /// Serialises a value as its text form.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Text<T>(pub T);
@@ -136,6 +139,21 @@ impl JsonSchema for Rfc3339 {
     }
 }
 
+/// A position in a queue, or its threshold.
+pub struct Position(pub u64);
+
+impl TextForm for Position {
+    fn pattern() -> String {
+        "^[0-9a-f]{16}$".into()
+    }
+}
+
+impl Display for Position {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{:016x}", self.0)
+    }
+}
+
 /// An amount with its currency.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct MoneyOut {
@@ -163,6 +181,45 @@ pub fn money(amount: u64, currency: Currency) -> MoneyOut {
 
 pub fn decimals(currency: Currency) -> u32 {
     currency.decimals().unwrap_or(2)
+}
+
+/// For `#[serde(with)]`: a plain field that is written like a [`Text`].
+pub(crate) mod as_text {
+    use super::*;
+
+    pub fn serialize<T: Display, S: Serializer>(value: &T, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(value)
+    }
+
+    pub fn deserialize<'de, T: FromStr<Err: Display>, D: Deserializer<'de>>(deserializer: D) -> Result<T, D::Error> {
+        String::deserialize(deserializer)?.parse().map_err(D::Error::custom)
+    }
+}
+
+/// For `#[serde(with)]`: a timestamp that is written like an [`Rfc3339`].
+pub(crate) mod as_time {
+    use super::*;
+
+    pub fn serialize<S: Serializer>(value: &Timestamp, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(&Rfc3339(*value))
+    }
+
+    pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Timestamp, D::Error> {
+        Rfc3339::deserialize(deserializer).map(|at| at.0)
+    }
+}
+
+/// For `#[serde(with)]`: a number that is written like a [`Position`].
+pub(crate) mod as_position {
+    use super::*;
+
+    pub fn serialize<S: Serializer>(value: &u64, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(&Position(*value))
+    }
+
+    pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<u64, D::Error> {
+        u64::from_str_radix(&String::deserialize(deserializer)?, 16).map_err(D::Error::custom)
+    }
 }
 
 /// Adds the member `object` to the schema of a struct with `#[serde(tag = "object")]`, which schemars ignores.

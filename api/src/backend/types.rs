@@ -423,24 +423,3 @@ pub struct NewAccount {
     /// In clear text. The backend hashes it outside the async threads.
     pub password: String,
 }
-
-/// The input for a new venue, or the changes to one. `None` leaves a field unchanged. A new venue needs a name, a city and a time zone.
-#[derive(Clone, Debug, Default)]
-pub struct VenueInput {
-    pub name: Option<String>,
-    pub city: Option<String>,
-    /// ISO 3166 alpha-2 code.
-    pub country: Option<String>,
-    /// IANA time zone.
-    pub time_zone: Option<String>,
-    /// The postal address; empty = none.
-    pub address: Option<String>,
-}
-
-/// The input for a new performer, or the changes to one.
-#[derive(Clone, Debug, Default)]
-pub struct PerformerInput {
-    pub name: Option<String>,
-    /// Such as "orchestra".
-    pub genre: Option<String>,
-}

@@ -7,6 +7,7 @@ use serde_json::Value;
 use super::booking::typed;
 use super::{Client, ClientError};
 use crate::http::check::{Check, timestamp};
+use crate::http::json::{PriceInputsOut, Rfc3339};
 use crate::route::booking::price_policy::PricePolicyBody;
 
 /// Price changes in a page.
@@ -49,26 +50,16 @@ struct From {
 struct Change {
     level: u16,
     version: u32,
-    at: String,
+    at: Rfc3339,
     from: u64,
     to: u64,
     cause: String,
-    inputs: Option<ChangeInputs>,
+    inputs: Option<PriceInputsOut>,
     tier: Option<u16>,
     taken: Option<u32>,
     policy: Option<PricePolicyBody>,
     reason: Option<String>,
     corrected_price: Option<u64>,
-}
-
-#[derive(Deserialize)]
-struct ChangeInputs {
-    capacity: u32,
-    sold: u32,
-    sold_before: u32,
-    since: String,
-    held: u32,
-    smoothed_held_before: u64,
 }
 
 impl Client {
@@ -173,7 +164,6 @@ fn policy(body: &PricePolicyBody) -> Result<Policy, ClientError> {
 
 fn read_change(change: Change) -> Result<(u16, PriceChange), ClientError> {
     let lacks = |what: &str| ClientError::Response(format!("a price change has no {what}"));
-    let at = |text: &str| timestamp(text).ok_or_else(|| ClientError::Response(format!("{text} is not an RFC 3339 time")));
     let taken = change.taken.ok_or_else(|| lacks("taken"));
     let tier = change.tier.ok_or_else(|| lacks("tier"));
     let cause = match change.cause.as_str() {
@@ -183,7 +173,7 @@ fn read_change(change: Change) -> Result<(u16, PriceChange), ClientError> {
                 capacity: inputs.capacity,
                 sold: inputs.sold,
                 sold_before: inputs.sold_before,
-                since: at(&inputs.since)?,
+                since: inputs.since.0,
                 held: inputs.held,
                 smoothed_held_before: inputs.smoothed_held_before,
             })
@@ -198,7 +188,7 @@ fn read_change(change: Change) -> Result<(u16, PriceChange), ClientError> {
         },
         other => return Err(ClientError::Response(format!("unknown cause of a price change: {other}"))),
     };
-    let noted = PriceChange { version: change.version, at: at(&change.at)?, from: change.from, to: change.to, cause };
+    let noted = PriceChange { version: change.version, at: change.at.0, from: change.from, to: change.to, cause };
     Ok((change.level, noted))
 }
 

@@ -4,25 +4,24 @@
 mod signed;
 mod verify;
 
-use std::fmt::Display;
-use std::str::FromStr;
 use std::time::{Duration, Instant};
 
 use boxoffice_ledger::ids::PersonId;
 use boxoffice_ledger::model::merkle::{Hash, TILE};
 use boxoffice_ledger::model::queue::drand::Signature;
-use boxoffice_ledger::model::queue::{CloseCause, unpack};
+use boxoffice_ledger::model::queue::unpack;
 use boxoffice_ledger::time::Timestamp;
 use bytes::Bytes;
 use futures::{StreamExt, stream};
-use serde::de::{DeserializeOwned, Error as _};
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer};
 use tokio::time::sleep;
 
 use super::booking::percent;
 use super::types::List;
 use super::{Client, ClientError};
-use crate::wire::Rfc3339;
+pub use crate::backend::{QueueCloseTime, QueueClosing, QueueEntry};
+use crate::wire::{Rfc3339, as_position, as_text, as_time};
 pub use signed::{QueueKeys, Saved, SignatureError};
 pub use verify::{OwnPlace, QueueAudit};
 
@@ -45,21 +44,21 @@ pub struct PublishedQueue {
     #[serde(rename = "state", deserialize_with = "is_closed")]
     pub is_closed: bool,
     /// When early joining ends.
-    #[serde(deserialize_with = "time")]
+    #[serde(with = "as_time")]
     pub closes_at: Timestamp,
     /// The length of the join list.
     pub count: u64,
     /// The people in it who joined early.
     pub early: u64,
     /// The root of the tree over the join list.
-    #[serde(deserialize_with = "parsed")]
+    #[serde(with = "as_text")]
     pub root: Hash,
     /// People with a lower position may enter.
-    #[serde(deserialize_with = "position")]
+    #[serde(with = "as_position")]
     pub threshold: u64,
     /// Rises when the cluster is restored from a backup.
     pub incarnation: u64,
-    #[serde(deserialize_with = "time")]
+    #[serde(with = "as_time")]
     pub as_of: Timestamp,
 }
 
@@ -69,10 +68,10 @@ pub struct QueueDraw {
     #[serde(flatten)]
     pub terms: PromisedTerms,
     /// When early joining ends.
-    #[serde(deserialize_with = "time")]
+    #[serde(with = "as_time")]
     pub closes_at: Timestamp,
     /// The hash of the secret, which is published before the secret.
-    #[serde(deserialize_with = "parsed")]
+    #[serde(with = "as_text")]
     pub commitment: Hash,
     /// Every end of early joining that was announced, oldest first.
     pub closes: Vec<QueueCloseTime>,
@@ -95,39 +94,10 @@ pub struct PromisedTerms {
     pub beacon: Option<String>,
 }
 
-/// An announcement of the end of early joining.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
-pub struct QueueCloseTime {
-    /// When it was announced.
-    #[serde(deserialize_with = "time")]
-    pub at: Timestamp,
-    /// The length of the join list at that time.
-    pub joined: u64,
-    #[serde(deserialize_with = "time")]
-    pub closes_at: Timestamp,
-    #[serde(deserialize_with = "parsed")]
-    pub commitment: Hash,
-    #[serde(deserialize_with = "parsed")]
-    pub cause: CloseCause,
-}
-
-/// The list of people who joined early.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
-pub struct QueueClosing {
-    #[serde(deserialize_with = "time")]
-    pub at: Timestamp,
-    /// The number of people in it.
-    pub early: u64,
-    #[serde(deserialize_with = "parsed")]
-    pub root: Hash,
-    /// The round whose value goes into the draw, if it has a beacon.
-    pub beacon_round: Option<u64>,
-}
-
 /// The result of a draw.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct QueueDrawResult {
-    #[serde(deserialize_with = "parsed")]
+    #[serde(with = "as_text")]
     pub secret: Hash,
     /// The value of the beacon, if the draw has one.
     pub beacon_value: Option<String>,
@@ -136,30 +106,8 @@ pub struct QueueDrawResult {
     pub beacon_signature: Option<Signature>,
     /// The number of different people who joined early.
     pub distinct: u64,
-    #[serde(deserialize_with = "parsed")]
+    #[serde(with = "as_text")]
     pub seed: Hash,
-}
-
-/// A person who entered, or whose places staff voided.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
-pub struct QueueEntry {
-    #[serde(deserialize_with = "parsed")]
-    pub person: PersonId,
-    /// The person's number in the join list.
-    pub number: u64,
-    /// The length of the join list at that time.
-    pub joined: u64,
-    /// The threshold at that time.
-    #[serde(deserialize_with = "position")]
-    pub threshold: u64,
-    /// Whether staff let the person bypass the queue.
-    pub bypass: bool,
-    /// Whether the person's session moved to another device.
-    #[serde(default)]
-    pub moved: bool,
-    /// Whether staff voided all places that the person had. Then nobody entered, and `number` has no meaning.
-    #[serde(default)]
-    pub void: bool,
 }
 
 /// Everything that a queue publishes, to be checked with [`QueueRecord::verify`]. The signatures of its states and terms are checked.
@@ -285,24 +233,10 @@ fn read<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, ClientError> {
     serde_json::from_slice(bytes).map_err(|error| ClientError::Response(error.to_string()))
 }
 
-/// A value in its text form.
-fn parsed<'de, T: FromStr<Err: Display>, D: Deserializer<'de>>(from: D) -> Result<T, D::Error> {
-    String::deserialize(from)?.parse().map_err(D::Error::custom)
-}
-
 fn signature<'de, D: Deserializer<'de>>(from: D) -> Result<Option<Signature>, D::Error> {
-    parsed(from).map(Some)
+    as_text::deserialize(from).map(Some)
 }
 
 fn is_closed<'de, D: Deserializer<'de>>(from: D) -> Result<bool, D::Error> {
     String::deserialize(from).map(|state| matches!(state.as_str(), "drawing" | "ready" | "open"))
-}
-
-/// 16 hexadecimal digits.
-fn position<'de, D: Deserializer<'de>>(from: D) -> Result<u64, D::Error> {
-    u64::from_str_radix(&String::deserialize(from)?, 16).map_err(D::Error::custom)
-}
-
-fn time<'de, D: Deserializer<'de>>(from: D) -> Result<Timestamp, D::Error> {
-    Rfc3339::deserialize(from).map(|at| at.0)
 }

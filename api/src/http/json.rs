@@ -15,7 +15,7 @@ use strum::VariantNames;
 
 use crate::layout::PriceList;
 
-pub use crate::wire::{MoneyOut, Named, Rfc3339, Text, money};
+pub use crate::wire::{LINE, MoneyOut, Named, Rfc3339, Text, money};
 pub use price::*;
 pub use request::*;
 pub use total::*;

@@ -174,7 +174,7 @@ pub struct CloseTime {
 }
 
 /// Why the end of early joining was announced.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr, VariantNames, EnumString)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen, IntoStaticStr, VariantNames, EnumString, strum::Display)]
 #[cbor(index_only)]
 #[strum(serialize_all = "snake_case", const_into_str)]
 pub enum CloseCause {

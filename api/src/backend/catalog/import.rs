@@ -5,7 +5,7 @@ use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::time::{Millis, Timestamp};
 use boxoffice_macros::async_trait;
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use crate::backend::{BackendResult, Caller, Context, Problem, Written};
 
@@ -22,6 +22,17 @@ pub struct ImportPlace {
     pub capacity: u32,
 }
 
+/// A performer.
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "ImportPerformerBody")]
+pub struct ImportPerformer {
+    /// The name that buyers see.
+    pub name: String,
+    /// Such as "orchestra".
+    pub genre: Option<String>,
+}
+
 /// An event that is created unless it exists.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ImportItem {
@@ -32,8 +43,8 @@ pub struct ImportItem {
     /// Such as "concert".
     pub category: String,
     pub place: ImportPlace,
-    /// Name and genre of each performer. Performers are found by name, or created.
-    pub performers: Vec<(String, String)>,
+    /// Performers are found by name, or created.
+    pub performers: Vec<ImportPerformer>,
     pub starts_at: Timestamp,
     /// `None` if the source has no end.
     pub duration: Option<Millis>,

@@ -4,10 +4,42 @@ use std::sync::Arc;
 
 use boxoffice_ledger::command::{Performer, Venue};
 use boxoffice_ledger::ids::{EventId, PerformerId, PlanHash, VenueId};
+use boxoffice_ledger::limits::{LABEL_CHARS_MAX, NAME_CHARS_MAX, STREET_ADDRESS_CHARS_MAX};
 use boxoffice_ledger::model::plan::Plan;
-use boxoffice_macros::async_trait;
+use boxoffice_macros::{async_trait};
+use serde::{Deserialize};
+use schemars::{JsonSchema};
 
-use crate::backend::{BackendResult, Context, Page, PerformerInput, Read, SeatMap, VenueInput, WriteContext, Written};
+use crate::backend::{BackendResult, Context, Page, Read, SeatMap, WriteContext, Written};
+use crate::wire::LINE;
+
+/// Body of `POST /venue` and `PATCH /venue/{id}`.
+#[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "VenueBody")]
+pub struct VenueInput {
+    #[schemars(length(max = NAME_CHARS_MAX), pattern(LINE))]
+    pub name: Option<String>,
+    #[schemars(length(max = LABEL_CHARS_MAX), pattern(LINE))]
+    pub city: Option<String>,
+    #[schemars(extend("pattern" = "^([A-Z]{2})?$"))]
+    pub country: Option<String>,
+    pub time_zone: Option<String>,
+    /// The postal address in one line. An empty text removes it.
+    #[schemars(length(max = STREET_ADDRESS_CHARS_MAX))]
+    pub address: Option<String>,
+}
+
+/// Body of `POST /performer` and `PATCH /performer/{id}`.
+#[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[schemars(rename = "PerformerBody")]
+pub struct PerformerInput {
+    #[schemars(length(max = NAME_CHARS_MAX), pattern(LINE))]
+    pub name: Option<String>,
+    #[schemars(length(max = LABEL_CHARS_MAX))]
+    pub genre: Option<String>,
+}
 
 #[async_trait]
 pub trait Catalog: Send + Sync + 'static {

@@ -153,6 +153,25 @@ pub struct Address {
     pub shard: String,
 }
 
+/// The new leader of a group.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(tag = "object", rename = "leader")]
+#[schemars(rename = "Leader", transform = object("leader"))]
+pub struct NewLeader {
+    pub group: u32,
+    pub node: u64,
+}
+
+/// A group whose time was reset.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[serde(tag = "object", rename = "time_reset")]
+#[schemars(rename = "TimeReset", transform = object("time_reset"))]
+pub struct TimeReset {
+    pub group: u32,
+    /// How far the time was ahead of the cluster's, in milliseconds.
+    pub ahead_ms: u64,
+}
+
 /// Membership of the cluster.
 #[async_trait]
 pub trait Membership: Send + Sync + 'static {
@@ -182,7 +201,7 @@ pub trait Membership: Send + Sync + 'static {
     /// Moves the leadership of a group to a node.
     async fn move_leader(&self, cx: Context, caller: Caller, group: u32, node: u64) -> BackendResult<()>;
     /// Distributes the leaders evenly. Returns the groups whose leader moved, with the new leaders.
-    async fn rebalance(&self, cx: Context, caller: Caller) -> BackendResult<Vec<(u32, u64)>>;
+    async fn rebalance(&self, cx: Context, caller: Caller) -> BackendResult<Vec<NewLeader>>;
     /// Resets the time of every group that is ahead of the cluster's. Returns these groups, and how far they were ahead, in milliseconds.
-    async fn reset_time(&self, cx: Context, caller: Caller) -> BackendResult<Vec<(u32, u64)>>;
+    async fn reset_time(&self, cx: Context, caller: Caller) -> BackendResult<Vec<TimeReset>>;
 }

@@ -12,7 +12,7 @@ use boxoffice_ledger::model::queue::{CLOSE_DELAY, FIRST_LATE, Positions, late_po
 use super::{PublishedQueue, QueueClosing, QueueEntry, QueueRecord, Saved};
 use crate::beacon::BeaconKey;
 use crate::http::json::Rfc3339;
-use crate::route::queue::Position;
+use crate::wire::Position;
 
 const TILE_PEOPLE: usize = TILE as usize;
 

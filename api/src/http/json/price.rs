@@ -4,7 +4,7 @@ use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::model::pricing::{CurvePoint, Policy, PriceCause, PriceChange, Tier};
 use boxoffice_ledger::money::Currency;
 use schemars::JsonSchema;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use super::{Named, Rfc3339, Text};
 use crate::wire::CurrencyCode;
@@ -108,21 +108,21 @@ pub struct PriceChangeOut {
 }
 
 /// The inputs of a price step.
-#[derive(Serialize, JsonSchema)]
-struct PriceInputsOut {
+#[derive(Serialize, Deserialize, JsonSchema)]
+pub struct PriceInputsOut {
     /// Number of all places: free, held and sold.
-    capacity: u32,
-    sold: u32,
+    pub capacity: u32,
+    pub sold: u32,
     /// Number of places that were sold at the previous step.
-    sold_before: u32,
+    pub sold_before: u32,
     /// Time of the previous step.
-    since: Rfc3339,
+    pub since: Rfc3339,
     /// Number of held places; at most two count for each account.
-    held: u32,
+    pub held: u32,
     /// The smoothed number of held places at the previous step, in thousandths.
-    smoothed_held_before: u64,
+    pub smoothed_held_before: u64,
     /// The resulting share, in parts per million.
-    share_ppm: u64,
+    pub share_ppm: u64,
 }
 
 impl PriceChangeOut {

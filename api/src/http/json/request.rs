@@ -12,9 +12,6 @@ use serde_json::error::Category;
 use crate::http::error::{Code, HttpProblem};
 use crate::http::text;
 
-/// One line of text that is not blank.
-pub const LINE: &str = r"^[^\x00-\x1f\x7f-\x9f]*\S[^\x00-\x1f\x7f-\x9f]*$";
-
 type PathError = serde_path_to_error::Error<serde_json::Error>;
 
 /// Parses a JSON body, and normalises its strings. An empty body counts as `{}`.

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use super::event_body::{PER_USER, PER_USER_MAX};
-use crate::backend::{Caller, Context, ImportItem, ImportOutcome, ImportPlace, ImportTally, Problem};
+use crate::backend::{Caller, Context, ImportItem, ImportOutcome, ImportPerformer, ImportPlace, ImportTally, Problem};
 use crate::endpoint::extract::{Json, Query, RawBody};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{BodyKind, COORDINATOR, EVENTS, Routes};
@@ -111,7 +111,8 @@ fn item(body: ImportEventBody, repeated: bool, now: Timestamp) -> Result<ImportI
     for (at, performer) in performers.iter().take(PERFORMERS_MAX).enumerate() {
         let name = check.line(&format!("/performers/{at}/name"), &performer.name, NAME_CHARS_MAX);
         let genre = performer.genre.as_deref().unwrap_or_default();
-        named.push((name, check.optional_line(&format!("/performers/{at}/genre"), genre, LABEL_CHARS_MAX)));
+        let genre = check.optional_line(&format!("/performers/{at}/genre"), genre, LABEL_CHARS_MAX);
+        named.push(ImportPerformer { name, genre: Some(genre) });
     }
     let (key, name) = (check.line("/key", &body.key, KEY_CHARS_MAX), check.line("/name", &body.name, NAME_CHARS_MAX));
     let description = check.lines("/description", body.description.as_deref().unwrap_or_default(), DESCRIPTION_CHARS_MAX);
@@ -187,7 +188,7 @@ struct ImportEventBody {
     /// The venue is found by name, city and time zone, or created.
     venue: ImportVenueBody,
     /// Performers are found by name, or created; at most 32.
-    performers: Option<Vec<ImportPerformerBody>>,
+    performers: Option<Vec<ImportPerformer>>,
     /// RFC 3339 with an offset from UTC.
     starts_at: String,
     /// When the event ends, in the same form.
@@ -214,16 +215,6 @@ struct ImportVenueBody {
     time_zone: String,
     /// Number of places.
     capacity: u32,
-}
-
-/// A performer.
-#[derive(Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-struct ImportPerformerBody {
-    /// The name that buyers see.
-    name: String,
-    /// Such as "orchestra".
-    genre: Option<String>,
 }
 
 /// The result of an import.

@@ -7,7 +7,7 @@ use boxoffice_ledger::command::Performer;
 use boxoffice_ledger::ids::PerformerId;
 use boxoffice_ledger::limits::{LABEL_CHARS_MAX, NAME_CHARS_MAX};
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use serde_json::json;
 
 use crate::backend::{Context, PerformerInput, Revision, WriteContext, Written};
@@ -16,7 +16,7 @@ use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult};
 use crate::endpoint::{COORDINATOR, EVENTS, NO_SCOPE, PUBLIC, Routes};
 use crate::http::check::Check;
 use crate::http::error::Code::{FieldFrozen, PreconditionRequired, VersionMismatch, WrongState};
-use crate::http::json::{LINE, ListOut, Text};
+use crate::http::json::{ListOut, Text};
 use crate::state::App;
 
 pub fn routes(routes: &mut Routes) {
@@ -62,7 +62,7 @@ async fn show(State(app): State<App>, cx: Context, Path(performer): Path<Perform
     Ok(JsonResponse::read(&found, PerformerOut::new(&found.value)).etag(found.value.version).cacheable())
 }
 
-async fn create(State(app): State<App>, write: WriteContext, Json(body): Json<PerformerBody>) -> JsonResult<PerformerOut<'static>> {
+async fn create(State(app): State<App>, write: WriteContext, Json(body): Json<PerformerInput>) -> JsonResult<PerformerOut<'static>> {
     let done = app.backend.put_performer(write, None, input(&body, true)?).await?;
     Ok(written(&done).created(format!("/performer/{}", done.value.id)))
 }
@@ -72,7 +72,7 @@ async fn change(
     write: WriteContext,
     Path(performer): Path<PerformerId>,
     IfMatch(version): IfMatch,
-    Json(body): Json<PerformerBody>,
+    Json(body): Json<PerformerInput>,
 ) -> JsonResult<PerformerOut<'static>> {
     Ok(written(&app.backend.put_performer(write, Some((performer, version)), input(&body, false)?).await?))
 }
@@ -81,7 +81,7 @@ fn written(done: &Written<Arc<Performer>>) -> JsonResponse<PerformerOut<'static>
     JsonResponse::written(done, PerformerOut::new(&done.value).at(done.revision)).etag(done.value.version)
 }
 
-fn input(body: &PerformerBody, is_new: bool) -> HttpResult<PerformerInput> {
+fn input(body: &PerformerInput, is_new: bool) -> HttpResult<PerformerInput> {
     let mut check = Check::default();
     if is_new && body.name.is_none() {
         check.add_problem("/name", "missing", "is required for a new performer");
@@ -124,14 +124,4 @@ impl<'a> PerformerOut<'a> {
         self.revision = Some(Text(revision));
         self
     }
-}
-
-/// Body of `POST /performer` and `PATCH /performer/{id}`.
-#[derive(Debug, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-struct PerformerBody {
-    #[schemars(length(max = NAME_CHARS_MAX), pattern(LINE))]
-    name: Option<String>,
-    #[schemars(length(max = LABEL_CHARS_MAX))]
-    genre: Option<String>,
 }

@@ -21,7 +21,7 @@ use crate::endpoint::{COORDINATOR, EVENTS, NO_SCOPE, PUBLIC, Routes};
 use crate::http::check::Check;
 use crate::http::error::Code::{FieldFrozen, PreconditionRequired, VersionMismatch, WrongState};
 use crate::http::error::{Code, HttpProblem};
-use crate::http::json::{LINE, ListOut, Text};
+use crate::http::json::{ListOut, Text};
 use crate::http::text;
 use crate::state::App;
 
@@ -100,7 +100,7 @@ async fn show(State(app): State<App>, cx: Context, Path(venue): Path<VenueId>) -
     Ok(JsonResponse::read(&found, VenueOut::new(&found.value)).etag(found.value.version).cacheable())
 }
 
-async fn create(State(app): State<App>, write: WriteContext, Json(body): Json<VenueBody>) -> JsonResult<VenueOut<'static>> {
+async fn create(State(app): State<App>, write: WriteContext, Json(body): Json<VenueInput>) -> JsonResult<VenueOut<'static>> {
     let done = app.backend.put_venue(write, None, checked(&body, true)?).await?;
     Ok(written(&done).created(format!("/venue/{}", done.value.id)))
 }
@@ -110,7 +110,7 @@ async fn change(
     write: WriteContext,
     Path(venue): Path<VenueId>,
     IfMatch(version): IfMatch,
-    Json(body): Json<VenueBody>,
+    Json(body): Json<VenueInput>,
 ) -> JsonResult<VenueOut<'static>> {
     Ok(written(&app.backend.put_venue(write, Some((venue, version)), checked(&body, false)?).await?))
 }
@@ -203,23 +203,23 @@ fn refused(error: ImportError) -> HttpProblem {
     }
 }
 
-fn checked(body: &VenueBody, is_new: bool) -> HttpResult<VenueInput> {
+fn checked(body: &VenueInput, is_new: bool) -> HttpResult<VenueInput> {
     let mut check = Check::default();
-    let input = body.input(&mut check, "", is_new);
+    let input = body.checked(&mut check, "", is_new);
     check.done()?;
     Ok(input)
 }
 
-impl VenueBody {
+impl VenueInput {
     /// Checks the fields. `pointer` is that of the body within its request.
-    pub fn input(&self, check: &mut Check, pointer: &str, is_new: bool) -> VenueInput {
+    pub(super) fn checked(&self, check: &mut Check, pointer: &str, is_new: bool) -> Self {
         let field = |name| format!("{pointer}/{name}");
         for (name, value) in [("name", &self.name), ("city", &self.city), ("time_zone", &self.time_zone)] {
             if is_new && value.is_none() {
                 check.add_problem(field(name), "missing", "is required for a new venue");
             }
         }
-        let input = VenueInput {
+        let input = Self {
             name: self.name.as_deref().map(|text| check.line(&field("name"), text, NAME_CHARS_MAX)),
             city: self.city.as_deref().map(|text| check.line(&field("city"), text, LABEL_CHARS_MAX)),
             country: self.country.clone(),
@@ -315,20 +315,4 @@ impl WarningOut {
             .map(|one| Self { pointer: one.pointer.clone(), code: one.code.into_str(), detail: one.detail.clone() })
             .collect()
     }
-}
-
-/// Body of `POST /venue` and `PATCH /venue/{id}`.
-#[derive(Debug, Deserialize, JsonSchema)]
-#[serde(deny_unknown_fields)]
-pub struct VenueBody {
-    #[schemars(length(max = NAME_CHARS_MAX), pattern(LINE))]
-    name: Option<String>,
-    #[schemars(length(max = LABEL_CHARS_MAX), pattern(LINE))]
-    city: Option<String>,
-    #[schemars(extend("pattern" = "^([A-Z]{2})?$"))]
-    country: Option<String>,
-    time_zone: Option<String>,
-    /// The postal address in one line. An empty text removes it.
-    #[schemars(length(max = STREET_ADDRESS_CHARS_MAX))]
-    address: Option<String>,
 }

@@ -7,11 +7,11 @@ use boxoffice_cluster_config::groups::Shard;
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::time::Millis;
 use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::inspection::Group;
-use crate::backend::{Bootstrapped, Caller, ClusterStatus, Context, Invited, Joined, MemberView, WriteContext};
+use crate::backend::{Bootstrapped, Caller, ClusterStatus, Context, Invited, Joined, MemberView, NewLeader, TimeReset, WriteContext};
 use crate::endpoint::extract::{AnonymousWrite, Json, Path, PathParam, Query, number};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, NoContent};
 use crate::endpoint::{ADMIN, NO_SCOPE, OPERATE, OPERATOR, PUBLIC, Routes};
@@ -224,19 +224,19 @@ async fn move_leader(
     caller: Caller,
     Path(Group(group)): Path<Group>,
     Json(body): Json<LeaderBody>,
-) -> JsonResult<LeaderOut> {
+) -> JsonResult<NewLeader> {
     app.backend.move_leader(cx, caller, group, body.node).await?;
-    Ok(JsonResponse::new(LeaderOut::new(group, body.node)))
+    Ok(JsonResponse::new(NewLeader::new(group, body.node)))
 }
 
-async fn rebalance(State(app): State<App>, cx: Context, caller: Caller) -> JsonResult<ListOut<LeaderOut>> {
+async fn rebalance(State(app): State<App>, cx: Context, caller: Caller) -> JsonResult<ListOut<NewLeader>> {
     let moved = app.backend.rebalance(cx, caller).await?;
-    Ok(JsonResponse::new(json::list(moved.into_iter().map(|(group, node)| LeaderOut::new(group, node)).collect(), None)))
+    Ok(JsonResponse::new(json::list(moved, None)))
 }
 
-async fn reset_time(State(app): State<App>, cx: Context, caller: Caller) -> JsonResult<ListOut<TimeResetOut>> {
+async fn reset_time(State(app): State<App>, cx: Context, caller: Caller) -> JsonResult<ListOut<TimeReset>> {
     let reset = app.backend.reset_time(cx, caller).await?;
-    Ok(JsonResponse::new(json::list(reset.into_iter().map(|(group, ahead_ms)| TimeResetOut::new(group, ahead_ms)).collect(), None)))
+    Ok(JsonResponse::new(json::list(reset, None)))
 }
 
 /// Body of `POST /cluster/member`.
@@ -272,35 +272,4 @@ struct JoinBody {
 struct LeaderBody {
     #[schemars(range(min = 1))]
     node: u64,
-}
-
-/// The new leader of a group.
-#[derive(Serialize, JsonSchema)]
-struct LeaderOut {
-    #[schemars(extend("const" = "leader"))]
-    object: &'static str,
-    group: u32,
-    node: u64,
-}
-
-impl LeaderOut {
-    fn new(group: u32, node: u64) -> Self {
-        Self { object: "leader", group, node }
-    }
-}
-
-/// A group whose time was reset.
-#[derive(Serialize, JsonSchema)]
-struct TimeResetOut {
-    #[schemars(extend("const" = "time_reset"))]
-    object: &'static str,
-    group: u32,
-    /// How far the time was ahead of the cluster's, in milliseconds.
-    ahead_ms: u64,
-}
-
-impl TimeResetOut {
-    fn new(group: u32, ahead_ms: u64) -> Self {
-        Self { object: "time_reset", group, ahead_ms }
-    }
 }

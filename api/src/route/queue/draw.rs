@@ -2,16 +2,16 @@
 
 use axum::extract::State;
 use axum::http::header;
-use boxoffice_ledger::ids::{EventId, PersonId};
+use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::merkle::Hash;
-use boxoffice_ledger::model::queue::{CloseCause, CloseTime, Identity, QueueTerms, drand};
-use boxoffice_ledger::seats::{Closing, QueueEntry};
+use boxoffice_ledger::model::queue::{Identity, QueueTerms, drand};
+use boxoffice_ledger::seats::Closing;
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use super::{Position, not_signed};
-use crate::backend::{Context, DrawView, QueueProof};
+use super::not_signed;
+use crate::backend::{Context, DrawView, QueueCloseTime, QueueClosing, QueueEntry, QueueProof};
 use crate::endpoint::extract::{Paging, Path, PathParam, number};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, with_media_type};
 use crate::endpoint::schemas::SchemaOf;
@@ -100,9 +100,9 @@ async fn proof(State(app): State<App>, cx: Context, Path((event, number)): Path<
     Ok(JsonResponse::new(proof).cacheable())
 }
 
-async fn entries(State(app): State<App>, cx: Context, Path(event): Path<EventId>, paging: Paging) -> JsonResult<ListOut<QueueEntryOut>> {
+async fn entries(State(app): State<App>, cx: Context, Path(event): Path<EventId>, paging: Paging) -> JsonResult<ListOut<QueueEntry>> {
     let found = app.backend.queue_entries(cx, event, paging.limit, paging.cursor()).await?;
-    Ok(JsonResponse::page(&found, &paging, QueueEntryOut::new).cacheable())
+    Ok(JsonResponse::page(&found, &paging, QueueEntry::from).cacheable())
 }
 
 /// The terms of a queue and its draw. With the join list, everyone can recompute all positions from it.
@@ -127,7 +127,7 @@ pub struct QueueDrawOut<'a> {
     /// SHA-256 hash of the secret.
     commitment: Text<Hash>,
     /// Every end of early joining that was announced, oldest first. The last one is in force.
-    closes: Vec<CloseTimeOut>,
+    closes: Vec<QueueCloseTime>,
     /// Rises when the cluster is restored from a backup.
     incarnation: u64,
     /// Present once early joining has ended.
@@ -141,36 +141,12 @@ pub struct QueueDrawOut<'a> {
     signature: Option<String>,
 }
 
-/// An announcement of the end of early joining.
-#[derive(Serialize, JsonSchema)]
-#[schemars(rename = "QueueCloseTimeOut")]
-struct CloseTimeOut {
-    /// When it was announced.
-    at: Rfc3339,
-    /// The length of the join list at that time.
-    joined: u64,
-    closes_at: Rfc3339,
-    commitment: Text<Hash>,
-    cause: Named<CloseCause>,
-}
-
-impl CloseTimeOut {
-    fn new(close: &CloseTime) -> Self {
-        let CloseTime { at, joined, closes_at, commitment, cause } = *close;
-        Self { at: Rfc3339(at), joined, closes_at: Rfc3339(closes_at), commitment: Text(commitment), cause: Named(cause) }
-    }
-}
-
 /// The list of people who joined early.
 #[derive(Serialize, JsonSchema)]
 #[schemars(rename = "QueueClosingOut")]
 struct ClosingOut {
-    at: Rfc3339,
-    early: u64,
-    root: Text<Hash>,
-    /// The round whose value goes into the draw, if the draw has a beacon.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    beacon_round: Option<u64>,
+    #[serde(flatten)]
+    closing: QueueClosing,
     /// Where drand publishes this round.
     #[serde(skip_serializing_if = "Option::is_none")]
     beacon_url: Option<String>,
@@ -180,7 +156,7 @@ impl ClosingOut {
     fn new(closing: Closing, beacon: Option<&str>) -> Self {
         let Closing { at, early, root } = closing;
         let round = beacon.map(|_| drand::round(at));
-        Self { at: Rfc3339(at), early, root: Text(root), beacon_round: round, beacon_url: round.map(drand::url) }
+        Self { closing: QueueClosing { at, early, root, beacon_round: round }, beacon_url: round.map(drand::url) }
     }
 }
 
@@ -222,7 +198,7 @@ impl<'a> QueueDrawOut<'a> {
             spread_s: spread.0 / 1000,
             beacon: beacon.as_deref(),
             commitment: Text(view.commitment),
-            closes: view.closes.iter().map(CloseTimeOut::new).collect(),
+            closes: view.closes.iter().map(QueueCloseTime::from).collect(),
             incarnation,
             closing: view.closing.map(|closing| ClosingOut::new(closing, beacon.as_deref())),
             draw: result,
@@ -232,31 +208,5 @@ impl<'a> QueueDrawOut<'a> {
 
     pub fn signed(self, app: &App) -> HttpResult<Self> {
         Ok(Self { signature: Some(app.queues.sign_terms(&self, &app.tokens).map_err(not_signed)?), ..self })
-    }
-}
-
-/// A person who entered, or whose places were voided.
-#[derive(Serialize, JsonSchema)]
-struct QueueEntryOut {
-    #[schemars(extend("const" = "queue_entry"))]
-    object: &'static str,
-    person: Text<PersonId>,
-    number: u64,
-    /// The length of the join list at that time.
-    joined: u64,
-    /// The threshold at that time.
-    threshold: Text<Position>,
-    /// Whether staff let them bypass the queue.
-    bypass: bool,
-    /// Whether they continue the session of their previous entry on another device.
-    moved: bool,
-    /// Whether staff voided all places that the person had, instead. Then `number` is 0.
-    void: bool,
-}
-
-impl QueueEntryOut {
-    fn new(entry: &QueueEntry) -> Self {
-        let QueueEntry { person, number, joined, threshold, is_bypass: bypass, is_moved: moved, is_void: void, .. } = *entry;
-        Self { object: "queue_entry", person: Text(person), number, joined, threshold: Text(Position(threshold)), bypass, moved, void }
     }
 }

@@ -6,8 +6,6 @@ pub mod draw;
 pub mod pass;
 pub mod wait;
 
-use std::fmt;
-
 use axum::extract::State;
 use axum::http::{HeaderMap, header};
 use boxoffice_ledger::ids::{EventId, PersonId};
@@ -28,8 +26,8 @@ use crate::http::error::Code::{AdmissionRequired, NotInQueue, NotYourTurn, SaleN
 use crate::http::error::{Code, HttpProblem};
 use crate::http::json::{Named, Rfc3339, Text};
 use crate::state::App;
-use crate::wire::CurrencyCode;
-use crate::wire::{TextForm, decimals};
+use crate::wire::decimals;
+use crate::wire::{CurrencyCode, Position};
 use pass::{PassHeader, invalid_pass};
 
 pub fn routes(routes: &mut Routes) {
@@ -113,21 +111,6 @@ async fn enter(
     }
     let pass = app.passes.issue(event, Pass::Session(caller.user));
     Ok(JsonResponse::new(QueueSessionOut::new(pass, session.until)))
-}
-
-/// A position in a queue, or its threshold.
-pub struct Position(pub u64);
-
-impl TextForm for Position {
-    fn pattern() -> String {
-        "^[0-9a-f]{16}$".into()
-    }
-}
-
-impl fmt::Display for Position {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:016x}", self.0)
-    }
 }
 
 /// The present state of a queue. It is the same for everyone.

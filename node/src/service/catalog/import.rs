@@ -8,8 +8,8 @@ pub(super) mod names;
 use std::collections::{BTreeMap, BTreeSet};
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, Freshness, ImportItem, ImportOutcome, ImportPlace, ImportReport, ImportTally, Imports, Problem,
-    Revision, Written,
+    BackendResult, Caller, Context, Freshness, ImportItem, ImportOutcome, ImportPerformer, ImportPlace, ImportReport, ImportTally, Imports,
+    Problem, Revision, Written,
 };
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::CatalogLedger;
@@ -114,16 +114,17 @@ impl Import<'_> {
 
     /// The performer with each name. Creates those that do not exist.
     async fn performers(&mut self, items: &[ImportItem], tally: &mut ImportTally) -> BackendResult<BTreeMap<String, PerformerId>> {
-        let all: BTreeMap<String, &(String, String)> =
-            items.iter().flat_map(|item| &item.performers).map(|performer| (names::of_person(&performer.0), performer)).collect();
+        let all: BTreeMap<String, &ImportPerformer> =
+            items.iter().flat_map(|item| &item.performers).map(|performer| (names::of_person(&performer.name), performer)).collect();
         let (found, missing) = {
             let names = self.service.catalog.names.lock();
             split(all.into_iter().map(|(name, performer)| (names.performer(&name), name, performer)))
         };
         tally.reused = found.len();
         let id = |name: &String| PerformerId::new(0, Slot::new(0), hash("performer", &[name.as_bytes()]));
-        let performer = |(name, (shown, genre)): &(String, &(String, String))| {
-            let performer = Performer { id: id(name), name: shown.clone(), genre: genre.clone(), version: 0 };
+        let performer = |(name, given): &(String, &ImportPerformer)| {
+            let performer =
+                Performer { id: id(name), name: given.name.clone(), genre: given.genre.clone().unwrap_or_default(), version: 0 };
             CatalogCommand::PutPerformer { request: request(performer.id.0), performer }
         };
         let puts = self.put_all(missing.iter().map(performer).collect()).await?;
@@ -164,7 +165,7 @@ impl Import<'_> {
             _ => (hashed(&general_admission(self.service.mail.texts(), item.place.capacity)).0, 1),
         };
         let mut seen = BTreeSet::new();
-        let performers = item.performers.iter().filter_map(|(name, _)| performers.get(&names::of_person(name)).copied());
+        let performers = item.performers.iter().filter_map(|performer| performers.get(&names::of_person(&performer.name)).copied());
         let performers = performers.filter(|performer| seen.insert(*performer)).collect();
         let terms = SaleTerms { per_user_limit: item.per_user_limit, ..SaleTerms::new(item.currency, vec![item.price; levels]) };
         let blank = Event::new(event_id(&item.key), self.caller.user, venue.id, plan, item.starts_at, terms);

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use boxoffice_api::backend::{
     Address, BackendResult, Bootstrapped, Caller, ClusterStatus, Context, Failure, Freshness, Invited, Joined, MemberView, Membership,
-    Read, Revision, WriteContext, Written,
+    NewLeader, Read, Revision, TimeReset, WriteContext, Written,
 };
 use boxoffice_api::wire::{self, Rfc3339};
 use boxoffice_cluster_config::groups::{CATALOG, Shard};
@@ -149,16 +149,16 @@ impl Membership for Service {
         handle.hand_over(NodeId(node), true).await.map_err(|error| membership_failure(handle, error))
     }
 
-    async fn rebalance(&self, cx: Context, caller: Caller) -> BackendResult<Vec<(u32, u64)>> {
+    async fn rebalance(&self, cx: Context, caller: Caller) -> BackendResult<Vec<NewLeader>> {
         check_role(caller, Role::Operator)?;
         let mut moved = Vec::new();
         for group in self.counts.all() {
-            moved.extend(self.ask(cx, group).rebalance().await?.value.map(|to| (group.0, to)));
+            moved.extend(self.ask(cx, group).rebalance().await?.value.map(|node| NewLeader { group: group.0, node }));
         }
         Ok(moved)
     }
 
-    async fn reset_time(&self, cx: Context, caller: Caller) -> BackendResult<Vec<(u32, u64)>> {
+    async fn reset_time(&self, cx: Context, caller: Caller) -> BackendResult<Vec<TimeReset>> {
         check_role(caller, Role::Operator)?;
         let mut reset = Vec::new();
         for group in self.counts.all() {
@@ -166,7 +166,7 @@ impl Membership for Service {
             if ahead_us > 0 {
                 let ahead_ms = ahead_us / 1000;
                 tracing::warn!(%group, ahead_ms, user = %caller.user, "reset the clock of a group");
-                reset.push((group.0, ahead_ms));
+                reset.push(TimeReset { group: group.0, ahead_ms });
             }
         }
         Ok(reset)

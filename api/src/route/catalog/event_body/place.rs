@@ -17,7 +17,7 @@ use crate::endpoint::response::HttpResult;
 use crate::http::check::Check;
 use crate::http::json::Text;
 use crate::layout::Layout;
-use crate::route::catalog::venues::{VenueBody, read_plan};
+use crate::route::catalog::venues::read_plan;
 use crate::state::App;
 
 /// Where an event takes place. What is invalid is `None`.
@@ -36,7 +36,7 @@ pub struct Place {
 #[expect(dead_code, reason = "it only describes the field")]
 pub enum VenueSchema {
     Id(Text<VenueId>),
-    New(VenueBody),
+    New(VenueInput),
 }
 
 #[derive(JsonSchema)]
@@ -133,8 +133,8 @@ async fn venue_by_id(app: &App, cx: Context, check: &mut Check, text: &str) -> B
 }
 
 fn venue_input(check: &mut Check, object: &Value) -> Option<VenueInput> {
-    match VenueBody::deserialize(object) {
-        Ok(body) if object.is_object() => return Some(body.input(check, "/venue", true)),
+    match VenueInput::deserialize(object) {
+        Ok(body) if object.is_object() => return Some(body.checked(check, "/venue", true)),
         Err(error) if object.is_object() => check.add_problem("/venue", "invalid", error.to_string()),
         _ => check.add_problem("/venue", "invalid", "must be the id of a venue, or an object with name, city and time_zone"),
     }
