@@ -24,6 +24,7 @@ use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::model::change::{Change, ChangeId};
 use boxoffice_ledger::model::journal::{JournalRow, is_public};
 use boxoffice_ledger::time::Timestamp;
+use minicbor::{Decode, Encode};
 use parking_lot::Mutex;
 use tokio::sync::watch;
 
@@ -33,8 +34,8 @@ pub use group::{Gone, WHOLE};
 /// Entries that may wait for the thread. When the queue is full, the next entry is lost to this node's journal, and the journal is reset.
 const WAITING_MAX: usize = 64 * 1024;
 
-/// Rows, and whether they are the newest. If they are gone: where the journal starts.
-pub type JournalRows = Result<(Vec<JournalRow>, bool), Option<ChangeId>>;
+/// Rows, or where the journal starts if they are gone.
+pub type JournalRows = Result<Batch, Option<ChangeId>>;
 
 enum Item {
     Entry { group: GroupId, index: u64, at: Timestamp, changes: Vec<Change>, gap: bool },
@@ -68,11 +69,13 @@ pub struct Journal {
     news: watch::Receiver<u64>,
 }
 
-#[derive(Debug, Default)]
+#[derive(Debug, Default, Encode, Decode)]
 pub struct Batch {
     /// In order. The first one only has the changes after the requested position.
+    #[n(0)]
     pub rows: Vec<JournalRow>,
     /// Whether these are the newest rows.
+    #[n(1)]
     pub is_end: bool,
 }
 

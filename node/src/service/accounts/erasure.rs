@@ -23,7 +23,7 @@ use boxoffice_ledger::time::Timestamp;
 use futures::future::try_join_all;
 
 use crate::new_id;
-use crate::service::shards::by_group;
+use crate::service::shards::{AddressChange, by_group};
 use crate::service::{Applied, Service, audited, linearizable, refused};
 
 impl Service {
@@ -205,7 +205,7 @@ impl Service {
         }
         // Only an account that has changed its address, or tried to, has pointers.
         for group in self.counts.user_groups().filter(|_| account.email_changes > 0).collect::<Vec<_>>() {
-            for (email, change) in self.ask(linearizable(cx), group).pointers_to(user).await?.value {
+            for AddressChange { email, change } in self.ask(linearizable(cx), group).pointers_to(user).await?.value {
                 let command = EmailCommand::Release { email, change };
                 self.write_after_reads::<AccountLedger>(cx, group, &AccountCommand::Email { user, command }).await?;
             }
@@ -225,8 +225,8 @@ impl Service {
 
     pub(super) async fn leave_all_waitlists(&self, cx: Context, user: UserId) -> BackendResult<()> {
         for group in self.counts.event_groups() {
-            for (event, ..) in self.ask(linearizable(cx), group).waitlists(user).await?.value {
-                let command = SeatCommand::Queue(QueueCommand::LeaveWaitlist { request: new_request(), event, user });
+            for entry in self.ask(linearizable(cx), group).waitlists(user).await?.value {
+                let command = SeatCommand::Queue(QueueCommand::LeaveWaitlist { request: new_request(), event: entry.event, user });
                 self.write_after_reads::<SeatLedger>(cx, group, &command).await?;
             }
         }

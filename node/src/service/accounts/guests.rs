@@ -7,13 +7,14 @@ use boxoffice_ledger::command::{AccountCommand, GuestCommand, Role, SessionComma
 use boxoffice_ledger::ids::{EventId, OrderId, Request, SessionId, TicketId, UserId};
 use boxoffice_ledger::model::tickets::TicketAction;
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
-use boxoffice_ledger::time::{Millis, Now};
-use boxoffice_macros::async_trait;
+use boxoffice_ledger::time::{Millis};
+use boxoffice_macros::{async_trait};
 
 use super::passwords::done_by_link;
 use crate::accounts::credentials::{Kind, Named};
 use crate::mail::{Email, notices};
 use crate::new_id;
+use crate::service::shards::AccountState;
 use crate::service::{Service, linearizable, refused};
 use crate::texts::args;
 
@@ -87,7 +88,7 @@ impl Guests for Service {
 
     async fn erase_guest(&self, cx: Context, admin: Caller, guest: UserId) -> BackendResult<Written<()>> {
         let found = self.ask_user(linearizable(cx), guest).account(guest).await?;
-        let guest = found.value.0.ok_or(Failure::NotFound("user"))?;
+        let guest = found.value.account.ok_or(Failure::NotFound("user"))?;
         if guest.role != Role::Guest {
             let detail = "this person has an account: ask them to delete it on their account page".into();
             return refused(Rejection::WrongState { detail }, found.revision, false);
@@ -151,8 +152,8 @@ impl Service {
     /// The guest of a mailed link, confirmed by a quorum.
     async fn guest_of_link(&self, cx: Context, token: &str) -> BackendResult<Account> {
         let user = self.credentials.read(Kind::Guest, token).ok_or(Failure::LinkExpired)?.user;
-        let (account, Now { at, .. }) = self.ask_user(linearizable(cx), user).account(user).await?.value;
-        account.filter(|account| account.is_guest_link(self.credentials.hash(token), at)).ok_or(Failure::LinkExpired)
+        let AccountState { account, now } = self.ask_user(linearizable(cx), user).account(user).await?.value;
+        account.filter(|account| account.is_guest_link(self.credentials.hash(token), now.at)).ok_or(Failure::LinkExpired)
     }
 
     pub async fn guest_write(&self, cx: Context, user: UserId, command: GuestCommand) -> BackendResult<()> {

@@ -10,6 +10,7 @@ use boxoffice_ledger::time::Now;
 
 use crate::accounts::credentials::{Kind, Named};
 use crate::new_id;
+use crate::service::shards::AccountState;
 use crate::service::{Service, audited, refused};
 
 impl Service {
@@ -40,7 +41,7 @@ impl Service {
 
     /// The keys of an account, newest first.
     pub(super) async fn keys(&self, cx: Context, user: UserId) -> BackendResult<Read<Vec<KeyView>>> {
-        Ok(self.ask_user(cx, user).account(user).await?.map(|(account, now)| {
+        Ok(self.ask_user(cx, user).account(user).await?.map(|AccountState { account, now }| {
             let keys = account.map(|account| account.keys).unwrap_or_default();
             keys.iter().rev().filter(|key| !key.is_expired(now.at)).map(view).collect()
         }))

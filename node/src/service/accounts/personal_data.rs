@@ -13,6 +13,7 @@ use boxoffice_macros::async_trait;
 
 use crate::service::mail::links::LinkRequest;
 use crate::service::payments::orders::refund_view;
+use crate::service::shards::FoundOrder;
 use crate::service::{Service, refused};
 
 /// The limit of a page that has all items. Lists read one item more.
@@ -48,7 +49,7 @@ impl PersonalData for Service {
         for order in &orders {
             // Every refund raises the revision.
             if order.revision > 1 {
-                let (currency, known, _) =
+                let FoundOrder { currency, order: known, .. } =
                     self.ask_event(cx, order.event).order(order.event, order.id).await?.value.ok_or(Failure::NoQuorum(1000))?;
                 refunds.extend(known.refunds.iter().map(|refund| refund_view(order.id, refund, currency)));
             }

@@ -13,7 +13,7 @@ use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
 use crate::accounts::credentials::{Kind, Named};
 use crate::accounts::passwords;
 use crate::new_id;
-use crate::service::shards::TokenState;
+use crate::service::shards::{AccountState, TokenState};
 use crate::service::{Applied, Service, linearizable, refused};
 
 impl Service {
@@ -96,7 +96,7 @@ impl Service {
 
     /// Without a quorum, a refresh token that a replica knows as the current one stays so. Its owner may be waiting at the door.
     async fn continue_session(&self, cx: Context, user: UserId, session: SessionId, token: &str) -> Option<OpenedSession> {
-        let account = self.ask_user(Context { freshness: Freshness::Local, ..cx }, user).account(user).await.ok()?.value.0?;
+        let account = self.ask_user(Context { freshness: Freshness::Local, ..cx }, user).account(user).await.ok()?.value.account?;
         let is_current = account.erasure.is_none() && account.session(session, self.clock())?.token == self.credentials.hash(token);
         is_current.then(|| OpenedSession { account: self.account_view(&account), session, refresh_token: token.to_owned(), device: None })
     }
@@ -109,7 +109,7 @@ impl Service {
     /// The sessions of an account, newest first.
     pub(super) async fn sessions(&self, cx: Context, user: UserId) -> BackendResult<Read<Vec<SessionView>>> {
         let current = cx.grant.and_then(|grant| grant.session);
-        Ok(self.ask_user(cx, user).account(user).await?.map(|(account, now)| {
+        Ok(self.ask_user(cx, user).account(user).await?.map(|AccountState { account, now }| {
             let Some(Account { sessions, role, .. }) = account else { return Vec::new() };
             let open = sessions.iter().rev().filter(|session| now.at < session.expires_at(role));
             open.filter(|session| is_visible(cx, session.id)).map(|session| view(session, role, current)).collect()

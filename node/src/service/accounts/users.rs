@@ -13,6 +13,7 @@ use boxoffice_ledger::time::Now;
 use crate::accounts::passwords::Busy;
 use crate::new_id;
 use crate::service::catalog::events::check_role;
+use crate::service::shards::{AccountState, AddressOwner};
 use crate::service::{Applied, Service, audited, linearizable, refused, some};
 
 impl From<Busy> for Failure {
@@ -66,7 +67,7 @@ impl Service {
     /// address later.
     pub(super) async fn account_at(&self, cx: Context, email: &str) -> BackendResult<Option<Account>> {
         let group = self.user_slot_group(new_id::slot_of_email(email));
-        let (account, pointer) = self.ask(linearizable(cx), group).address(email.into()).await?.value;
+        let AddressOwner { account, pointer } = self.ask(linearizable(cx), group).address(email.into()).await?.value;
         let Some(pointer) = pointer.filter(|_| account.is_none()) else { return Ok(account) };
         let account = self.account_now(cx, pointer.user).await?;
         Ok(account.filter(|account| *account.email == *email))
@@ -74,7 +75,7 @@ impl Service {
 
     /// An account, confirmed by a quorum.
     pub async fn account_now(&self, cx: Context, user: UserId) -> BackendResult<Option<Account>> {
-        Ok(self.ask_user(linearizable(cx), user).account(user).await?.value.0)
+        Ok(self.ask_user(linearizable(cx), user).account(user).await?.value.account)
     }
 
     /// Like [`Service::find`], for a part of an account in any shard. `select` also gets the times of its group.
@@ -84,7 +85,7 @@ impl Service {
         user: UserId,
         select: impl Fn(Account, Now) -> Option<T>,
     ) -> BackendResult<Option<Read<T>>> {
-        let select = |(account, now): (Option<Account>, Now)| select(account?, now);
+        let select = |AccountState { account, now }| select(account?, now);
         let found = some(self.ask_user(cx, user).account(user).await?.map(select));
         if found.is_some() || cx.freshness == Freshness::Linearizable {
             return Ok(found);
@@ -163,7 +164,7 @@ impl Service {
     /// left the pointer behind. Returns whether it makes sense to try the address again.
     pub(super) async fn free_if_stale(&self, cx: Context, email: &str) -> BackendResult<bool> {
         let group = self.user_slot_group(new_id::slot_of_email(email));
-        let Some(pointer) = self.ask(linearizable(cx), group).address(email.into()).await?.value.1 else { return Ok(false) };
+        let Some(pointer) = self.ask(linearizable(cx), group).address(email.into()).await?.value.pointer else { return Ok(false) };
         let mut account = self.account_now(cx, pointer.user).await?;
         let is_expired = |former: &FormerAddress| *former.email == *email && former.until <= self.clock();
         if account.as_ref().is_some_and(|account| account.former_addresses.iter().any(is_expired)) {

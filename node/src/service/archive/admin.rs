@@ -24,16 +24,15 @@ const PAGE_TIME: Duration = Duration::from_secs(1);
 impl ArchiveAdmin for Service {
     async fn archive_status(&self, cx: Context) -> BackendResult<ArchiveStatus> {
         let groups = try_join_all(self.counts.event_groups().map(|group| self.ask(cx, group).archive_counts())).await?;
-        let [in_memory, archived, files] = [0, 1, 2].map(|place| groups.iter().map(|group| group.value.0[place]).sum());
         let missing = self.missing_files();
         Ok(ArchiveStatus {
             node: self.node.0,
             after_days: self.archive.after_days,
-            in_memory,
-            archived,
-            files,
-            due: groups.iter().flat_map(|group| &group.value.1).copied().take(LISTED_MAX).map(Text).collect(),
-            recalling: groups.iter().flat_map(|group| &group.value.2).copied().take(LISTED_MAX).map(Text).collect(),
+            in_memory: groups.iter().map(|group| group.value.in_memory).sum(),
+            archived: groups.iter().map(|group| group.value.archived).sum(),
+            files: groups.iter().map(|group| group.value.files).sum(),
+            due: groups.iter().flat_map(|group| &group.value.due).copied().take(LISTED_MAX).map(Text).collect(),
+            recalling: groups.iter().flat_map(|group| &group.value.recalling).copied().take(LISTED_MAX).map(Text).collect(),
             missing_count: missing.len(),
             missing: missing.into_iter().take(LISTED_MAX).map(missing_file).collect(),
             cache_bytes: self.archive.files.orders.bytes.load(Relaxed),

@@ -30,6 +30,7 @@ use crate::backup::reading;
 use crate::backup::restore::format_time;
 use crate::backup::target::Target;
 use crate::backup::{self, chain, disk, lists, location, media};
+use crate::service::shards::KeptList;
 use crate::service::workers::{context, leads_catalog, write};
 use crate::service::{Service, blocking_messages, linearizable};
 
@@ -391,7 +392,7 @@ async fn add_lists(service: &Service, target: &Target, backup: BackupId) -> anyh
     for group in service.counts.event_groups() {
         queues.extend(service.ask(linearizable(context()), group).queues().await.map_err(|_| no_quorum(group))?.value);
     }
-    for (event, is_needed) in queues {
+    for KeptList { event, is_needed } in queues {
         let mut tries = 0;
         while let Err(error) = add_list(service, target, backup, event).await {
             tries += 1;

@@ -46,8 +46,8 @@ impl Waitlists for Service {
 
     async fn waitlists(&self, cx: Context, caller: Caller) -> BackendResult<Vec<(EventId, WaitlistView)>> {
         let asked = try_join_all(self.counts.event_groups().map(|group| self.ask(cx, group).waitlists(caller.user))).await?;
-        let entries = asked.into_iter().flat_map(|read| read.value).filter(|(_, entry, is_over)| can_get_seats(entry, *is_over));
-        Ok(entries.map(|(event, entry, _)| (event, entry)).collect())
+        let entries = asked.into_iter().flat_map(|read| read.value).filter(|entry| can_get_seats(&entry.view, entry.is_sale_over));
+        Ok(entries.map(|entry| (entry.event, entry.view)).collect())
     }
 }
 

@@ -64,7 +64,7 @@ impl Service {
         if are_prices_valid && (has_new_prices || old.as_ref().is_some_and(|old| old.terms.ticket_types != event.terms.ticket_types)) {
             let mut terms = event.terms.clone();
             if old.as_ref().is_some_and(|old| old.provisioned) {
-                let (current, _) = self.ask_event(linearizable(cx), event.id).current_terms(event.id).await?.value;
+                let current = self.ask_event(linearizable(cx), event.id).current_terms(event.id).await?.value.terms;
                 (terms.prices, terms.pricing) = (current.prices, current.pricing);
             }
             problems.extend(self.type_problems(&terms));

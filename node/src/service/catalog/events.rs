@@ -23,6 +23,7 @@ use futures::future::try_join_all;
 
 use super::venues::page_of;
 use crate::catalog::event_lists::Rank;
+use crate::service::shards::CurrentTerms;
 use crate::service::{Service, audited, linearizable, refused};
 
 #[async_trait]
@@ -100,10 +101,10 @@ impl Events for Service {
     async fn copy_of_event(&self, WriteContext { cx, caller, .. }: WriteContext, id: EventId) -> BackendResult<EventView> {
         let mut event = self.event_to_manage(linearizable(cx), caller, id).await?;
         if event.provisioned {
-            let (SaleTerms { prices, pricing, blocked, .. }, places) = self.ask_event(linearizable(cx), id).current_terms(id).await?.value;
-            event.terms = SaleTerms { prices, pricing, blocked, ..event.terms };
+            let CurrentTerms { terms, area_capacities } = self.ask_event(linearizable(cx), id).current_terms(id).await?.value;
+            event.terms = SaleTerms { prices: terms.prices, pricing: terms.pricing, blocked: terms.blocked, ..event.terms };
             let mut plan = Plan::clone(self.replicas.catalog.read().plan(event.plan).ok_or(Failure::NotFound("layout"))?.plan());
-            plan.areas.iter_mut().zip(places).for_each(|(area, capacity)| area.capacity = capacity);
+            plan.areas.iter_mut().zip(area_capacities).for_each(|(area, capacity)| area.capacity = capacity);
             plan.areas.retain(|area| area.capacity > 0);
             event.plan = self.store_plan(cx, &plan).await?;
         }

@@ -14,9 +14,10 @@ use boxoffice_raft::group::Group;
 use futures::future::try_join_all;
 use tokio::sync::watch;
 
-use crate::changes::journal::{Gone, JournalRows, WHOLE};
+use crate::changes::journal::{Batch, Gone, JournalRows, WHOLE};
 use crate::service::Service;
 use crate::service::catalog::events::{check_role, invalid};
+use crate::service::shards::JournalRange;
 
 /// Maximum number of reads per call while no change matches.
 const READS_MAX: usize = 64;
@@ -84,7 +85,7 @@ impl Service {
     }
 
     /// For each group, the positions before its oldest change and after its newest.
-    pub(super) async fn change_ranges(&self, cx: Context, groups: Vec<GroupId>) -> BackendResult<Vec<(ChangeId, ChangeId)>> {
+    pub(super) async fn change_ranges(&self, cx: Context, groups: Vec<GroupId>) -> BackendResult<Vec<JournalRange>> {
         let ranges = try_join_all(groups.into_iter().map(|group| self.ask(cx, group).journal_range())).await?;
         Ok(ranges.into_iter().map(|range| range.value).collect())
     }
@@ -92,7 +93,7 @@ impl Service {
     /// The error for changes that are gone, with the oldest position of each group.
     pub async fn changes_gone(&self, cx: Context, groups: Vec<GroupId>) -> Failure {
         match self.change_ranges(cx, groups).await {
-            Ok(ranges) => Failure::ChangesGone(ranges.into_iter().map(|(oldest, _)| oldest).collect()),
+            Ok(ranges) => Failure::ChangesGone(ranges.into_iter().map(|range| range.oldest).collect()),
             Err(failure) => failure,
         }
     }
@@ -113,7 +114,7 @@ impl Service {
         }
         let given = |group: &GroupId| places.iter().find(|place| place.group == group.0).copied();
         let ranges = self.change_ranges(cx, groups.iter().copied().filter(|group| given(group).is_none()).collect()).await?;
-        let mut ends = ranges.into_iter().map(|(oldest, newest)| if *after == After::Newest { newest } else { oldest });
+        let mut ends = ranges.into_iter().map(|JournalRange { oldest, newest }| if *after == After::Newest { newest } else { oldest });
         Ok(groups.iter().filter_map(|group| given(group).or_else(|| ends.next())).collect())
     }
 
@@ -127,7 +128,7 @@ impl Service {
     ) -> BackendResult<Result<ChangeBatch, Gone>> {
         let mut stretch = ChangeBatch { items: Vec::new(), next: after, is_end: false };
         for _ in 0..READS_MAX {
-            let (rows, is_end) = match self.read_journal(cx, stretch.next).await? {
+            let Batch { rows, is_end } = match self.read_journal(cx, stretch.next).await? {
                 Ok(batch) => batch,
                 // Return what was found so far. The next call reports the error.
                 Err(_) if !stretch.items.is_empty() => return Ok(Ok(stretch)),

@@ -50,7 +50,7 @@ impl WebhookAdmin for Service {
             set_at: Timestamp(0),
             unnotified: None,
         };
-        let after = self.change_ranges(cx, self.followable_groups().collect()).await?.into_iter().map(|(_, newest)| newest).collect();
+        let after = self.change_ranges(cx, self.followable_groups().collect()).await?.into_iter().map(|range| range.newest).collect();
         let applied = self.put_webhook(cx, request, webhook, after).await?;
         self.written_webhook(cx, &applied, true).await
     }
@@ -150,7 +150,7 @@ impl Service {
 
     /// Whether a webhook may still be called; see [`allows_calls`].
     pub(super) async fn may_call(&self, cx: Context, webhook: &Webhook) -> BackendResult<bool> {
-        let (owner, _) = self.ask_user(Context { freshness: Freshness::Local, ..cx }, webhook.owner).account(webhook.owner).await?.value;
+        let owner = self.ask_user(Context { freshness: Freshness::Local, ..cx }, webhook.owner).account(webhook.owner).await?.value.account;
         Ok(allows_calls(owner.as_ref(), webhook))
     }
 

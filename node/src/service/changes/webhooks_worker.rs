@@ -79,7 +79,7 @@ fn due(service: &Service, group: GroupId) -> Vec<(Arc<Webhook>, Arc<WebhookCurso
 /// moved past them, because its webhook would get a gap later.
 pub async fn waiting_for_others(service: &Service, cx: Context, group: GroupId) -> BackendResult<Vec<WebhookId>> {
     let (hooks, mut waiting) = (service.replicas.catalog.read().webhooks().clone(), Vec::new());
-    let oldest = service.ask(cx, group).journal_range().await?.value.0;
+    let oldest = service.ask(cx, group).journal_range().await?.value.oldest;
     for hook in hooks.all().filter(|hook| hook.active) {
         let Some(from) = hooks.cursor(hook.id, group.0).map(|cursor| cursor.after).filter(|after| *after < oldest) else { continue };
         match service.read_batch(with_half_the_time(cx), from, &scope_of(hook), 1).await {

@@ -20,6 +20,7 @@ use fluent_bundle::FluentArgs;
 use crate::mail::{Email, MailedTicket, SendError, incidents, notices};
 use crate::process::blocking::in_background;
 use crate::service::changes::webhooks::allows_calls;
+use crate::service::shards::Grants;
 use crate::service::{Service, context_of_system, linearizable};
 use crate::texts::args;
 
@@ -111,7 +112,7 @@ impl Service {
     /// The order of a notice about a refund. Only the event's group knows where it was sold, and whether it is disputed.
     async fn refunded_order(&self, cx: Context, event: EventId, notice: &Notice) -> BackendResult<Option<Order>> {
         let (NoticeKind::Refunded { order, .. } | NoticeKind::RefundFailed { order, .. }) = notice.news else { return Ok(None) };
-        Ok(Box::pin(self.ask_event(linearizable(cx), event).order(event, order)).await?.value.map(|(_, order, _)| order))
+        Ok(Box::pin(self.ask_event(linearizable(cx), event).order(event, order)).await?.value.map(|found| found.order))
     }
 
     async fn tickets_link(&self, cx: Context, account: &Account) -> BackendResult<String> {
@@ -166,7 +167,7 @@ impl Service {
             let accounts = self.account_ledger(self.user_group(notice.user))?.read();
             (accounts.ticket(notice.user, ticket), accounts.at())
         };
-        let epoch = self.ask_event(linearizable(cx), id).ticket(id, ticket).await?.value.map(|(ticket, _)| ticket.epoch);
+        let epoch = self.ask_event(linearizable(cx), id).ticket(id, ticket).await?.value.map(|found| found.ticket.epoch);
         let unchanged = known.filter(|known| Some(known.epoch) == epoch && is_to_come);
         let Some(offer) = unchanged.and_then(|known| known.offer).filter(|offer| offer.until <= at) else { return Ok(None) };
         let texts = self.mail.texts();
@@ -237,8 +238,8 @@ impl Service {
             (invited.map(|member| texts.format("active-invitation", &args!(peer = &*member.peer))).collect::<Vec<_>>(), events)
         };
         for (id, name) in events {
-            let (codes, gates) = self.ask_event(cx, id).grants(id).await?.value;
-            found.extend(codes.iter().map(|code| texts.format("active-promo", &args!(code = code.to_string(), name = &name))));
+            let Grants { promo_codes, gates } = self.ask_event(cx, id).grants(id).await?.value;
+            found.extend(promo_codes.iter().map(|code| texts.format("active-promo", &args!(code = code.to_string(), name = &name))));
             let gates = gates.iter().filter(|gate| !gate.is_closed && !gate.users.is_empty());
             found.extend(gates.map(|gate| texts.format("active-gate", &args!(gate = &*gate.name, name = &name, count = gate.users.len()))));
             if found.len() > LISTED_MAX {

@@ -10,6 +10,7 @@ use futures::future::try_join_all;
 
 use crate::payments::{NoResponse, ProviderPayment, ProviderStatus};
 use crate::service::catalog::events::bad_cursor;
+use crate::service::shards::OrderBatch;
 use crate::service::{Service, linearizable};
 
 #[async_trait]
@@ -23,7 +24,8 @@ impl PaymentRecords for Service {
         let mut page = Page { items: Vec::new(), next: None };
         'events: for event in events {
             let from = if event == after.0 { after.1 } else { OrderId(0) };
-            let (currency, orders) = self.ask_event(cx, event).orders_after(event, from, limit - page.items.len()).await?.value;
+            let OrderBatch { currency, orders } =
+                self.ask_event(cx, event).orders_after(event, from, limit - page.items.len()).await?.value;
             for order in &orders {
                 page.items.extend(order.attempts.iter().map(|attempt| of_ledger(currency, order, attempt)));
                 if page.items.len() >= limit {

@@ -17,6 +17,7 @@ use super::reconcile::StepOutcome;
 use crate::payments::events::{ProviderEvent, Subject};
 use crate::payments::signature::Refused;
 use crate::payments::{NoResponse, Origin, ProviderStatus};
+use crate::service::shards::FoundOrder;
 use crate::service::{Service, context_of_system, linearizable};
 
 /// For how long the request that created an attempt is the only one to handle it, in milliseconds. After that, workers and events may
@@ -161,7 +162,7 @@ impl Service {
 
     async fn attempt_at(&self, freshness: Freshness, Origin { event, order, attempt }: Origin) -> Result<Option<Known>, RetryReason> {
         match self.ask_event(Context { freshness, ..context_of_system() }, event).order(event, order).await {
-            Ok(found) => Ok(found.value.and_then(|(currency, order, now)| {
+            Ok(found) => Ok(found.value.and_then(|FoundOrder { currency, order, now }| {
                 let attempt = order.attempts[order.attempt(attempt)?].clone();
                 Some(Known { order, attempt, currency, now })
             })),

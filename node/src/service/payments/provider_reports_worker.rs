@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::catalog::CatalogLedger;
 use boxoffice_ledger::command::CatalogCommand;
-use boxoffice_ledger::ids::{EventId, OrderId, RefundId};
+use boxoffice_ledger::ids::RefundId;
 use futures::future::join_all;
 use futures::{StreamExt, stream};
 
@@ -19,6 +19,7 @@ use super::provider_reports::RetryReason;
 use crate::payments::NoResponse;
 use crate::payments::events::ProviderEvent;
 use crate::service::Service;
+use crate::service::shards::PendingRefund;
 use crate::service::workers::{PAUSE, context, leads_catalog, write};
 
 /// The pause between rounds is this fraction of the time since the last event, within these bounds. Stripe allows an idle shop 10,000
@@ -137,7 +138,7 @@ impl Follower {
         if first.is_none() && std::mem::replace(&mut self.next_refund, RefundId(0)) != RefundId(0) {
             first = first_pending(service, RefundId(0)).await;
         }
-        let Some((refund, event, order, reference)) = first else { return };
+        let Some(PendingRefund { refund, event, order, reference }) = first else { return };
         self.next_refund = RefundId(refund.0.wrapping_add(1));
         // After a failure, it has another turn.
         let _ = service.sync_refunds(event, order, &reference).await;
@@ -145,9 +146,9 @@ impl Follower {
 }
 
 /// The first refund from this one on that is pending at the provider, in the groups that respond.
-async fn first_pending(service: &Service, from: RefundId) -> Option<(RefundId, EventId, OrderId, String)> {
+async fn first_pending(service: &Service, from: RefundId) -> Option<PendingRefund> {
     let firsts = join_all(service.counts.event_groups().map(|group| service.ask(context(), group).pending_refund(from))).await;
-    firsts.into_iter().filter_map(|first| first.ok()?.value).min()
+    firsts.into_iter().filter_map(|first| first.ok()?.value).min_by_key(|first| (first.refund, first.event, first.order))
 }
 
 #[cfg(test)]

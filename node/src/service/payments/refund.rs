@@ -183,7 +183,7 @@ impl Service {
 
     async fn record_refunds(&self, event: EventId, order: OrderId, mut reports: Vec<RefundReport>) -> Result<(), NoResponse> {
         let known = self.ask_event(context_of_system(), event).order(event, order).await;
-        let known = known.ok().and_then(|found| found.value).ok_or(NoResponse)?.1.refunds;
+        let known = known.ok().and_then(|found| found.value).ok_or(NoResponse)?.order.refunds;
         reports.retain(|report| known.iter().all(|known| *known.reference != report.reference || known.is_before(report.state)));
         // Failed refunds free the money that later ones have taken.
         reports.sort_by_key(|report| report.state != RefundState::Failed);

@@ -27,12 +27,13 @@ use boxoffice_raft::peers::calls::{Answer, Holder};
 use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt};
 use minicbor::bytes::ByteVec;
+use minicbor::{Decode, Encode};
 
 use super::Service;
 use super::cluster::readiness::of_replica;
-pub use of_events::Figures;
-pub use of_groups::{GroupMembers, RemoteHistory, blocking_messages};
-pub use of_users::TokenState;
+pub use of_events::{CurrentTerms, Figures, FoundOrder, Grants, KeptList, OrderBatch, PendingRefund, TicketEpoch, TypedTicket};
+pub use of_groups::{GroupMembers, JournalRange, RemoteHistory, blocking_messages};
+pub use of_users::{AccountState, AddressChange, AddressOwner, TokenState};
 use wire::Streamed;
 
 /// A holder whose replica is older lets the caller try the others first, in milliseconds.
@@ -163,7 +164,7 @@ impl Shards for Service {
     async fn forward(&self, cx: Context, owner: Owner, request: ForwardedRequest) -> BackendResult<ForwardedResponse> {
         let ForwardedRequest { method, target, headers, body } = request;
         let (ask, from) = (self.ask(cx, self.group_of(owner)), cx.from.map(|from| from.to_string()).unwrap_or_default());
-        let Streamed { head: (status, headers, body), more } = match method.as_str() {
+        let Streamed { head: ResponseHead { status, headers, body }, more } = match method.as_str() {
             "GET" => ask.http_read(from, target, to_wire(headers)).await?,
             _ => ask.http_write(from, target, to_wire(headers), method, body.into()).await?,
         };
@@ -173,8 +174,18 @@ impl Shards for Service {
 }
 
 type WireHeaders = Vec<(String, ByteVec)>;
-/// Status, headers and body.
-type WireResponse = Streamed<(u16, WireHeaders, ByteVec)>;
+type WireResponse = Streamed<ResponseHead>;
+
+/// A forwarded response without its stream.
+#[derive(Encode, Decode)]
+pub struct ResponseHead {
+    #[n(0)]
+    status: u16,
+    #[n(1)]
+    headers: WireHeaders,
+    #[n(2)]
+    body: ByteVec,
+}
 
 fn to_wire(headers: Headers) -> WireHeaders {
     headers.into_iter().map(|(name, value)| (name, value.into())).collect()
@@ -201,7 +212,7 @@ impl Local<'_> {
         let request = ForwardedRequest { method, target, headers: from_wire(headers), body: body.into() };
         let ForwardedResponse { status, headers, body, stream } = api.respond_to_peer(request, from).await.ok_or(Failure::Unknown)?;
         let more = stream.map(|stream| stream.map_err(|_| boxoffice_raft::peers::calls::CallFailure::Lost).boxed());
-        Ok(Streamed { head: (status, to_wire(headers), body.into()), more })
+        Ok(Streamed { head: ResponseHead { status, headers: to_wire(headers), body: body.into() }, more })
     }
 }
 

@@ -77,8 +77,110 @@ pub struct MapState {
     pub round: Option<u64>,
 }
 
-/// The numbers of events in memory, of archived ones and of files; the events that are due, and those that are coming back.
-pub type ArchiveCounts = ([usize; 3], Vec<EventId>, Vec<EventId>);
+/// The numbers of a group's events and archive files.
+#[derive(Encode, Decode)]
+pub struct ArchiveCounts {
+    #[n(0)]
+    pub in_memory: usize,
+    #[n(1)]
+    pub archived: usize,
+    #[n(2)]
+    pub files: usize,
+    /// The events that can be archived now.
+    #[n(3)]
+    pub due: Vec<EventId>,
+    /// The events that are coming back.
+    #[n(4)]
+    pub recalling: Vec<EventId>,
+}
+
+#[derive(Encode, Decode)]
+pub struct CurrentTerms {
+    #[n(0)]
+    pub terms: SaleTerms,
+    #[n(1)]
+    pub area_capacities: Vec<u32>,
+}
+
+#[derive(Encode, Decode)]
+pub struct TypedTicket {
+    #[n(0)]
+    pub ticket: TicketRecord,
+    #[n(1)]
+    pub ticket_type: Option<TicketType>,
+}
+
+/// A ticket as an account knows it.
+#[derive(Clone, Encode, Decode)]
+pub struct TicketEpoch {
+    #[n(0)]
+    pub event: EventId,
+    #[n(1)]
+    pub ticket: TicketId,
+    #[n(2)]
+    pub epoch: u32,
+}
+
+/// The access to an event that staff have given out.
+#[derive(Default, Encode, Decode)]
+pub struct Grants {
+    #[n(0)]
+    pub promo_codes: Vec<String>,
+    #[n(1)]
+    pub gates: Vec<Gate>,
+}
+
+#[derive(Encode, Decode)]
+pub struct FoundOrder {
+    #[n(0)]
+    pub currency: Currency,
+    #[n(1)]
+    pub order: Order,
+    /// The time of the order's group.
+    #[n(2)]
+    pub now: Steady,
+}
+
+#[derive(Encode, Decode)]
+pub struct OrderBatch {
+    #[n(0)]
+    pub currency: Currency,
+    #[n(1)]
+    pub orders: Vec<Order>,
+}
+
+#[derive(Encode, Decode)]
+pub struct WaitlistEntry {
+    #[n(0)]
+    pub event: EventId,
+    #[n(1)]
+    pub view: WaitlistView,
+    #[n(2)]
+    pub is_sale_over: bool,
+}
+
+#[derive(Encode, Decode)]
+pub struct PendingRefund {
+    #[n(0)]
+    pub refund: RefundId,
+    #[n(1)]
+    pub event: EventId,
+    #[n(2)]
+    pub order: OrderId,
+    /// The provider's id of the payment.
+    #[n(3)]
+    pub reference: String,
+}
+
+/// A join list that is still stored.
+#[derive(Encode, Decode)]
+pub struct KeptList {
+    #[n(0)]
+    pub event: EventId,
+    /// Whether people can still use it.
+    #[n(1)]
+    pub is_needed: bool,
+}
 
 /// The figures of an event in the list of its staff.
 #[derive(Encode, Decode)]
@@ -129,9 +231,12 @@ impl Local<'_> {
         .await
     }
 
-    pub(super) async fn current_terms(self, event: EventId) -> BackendResult<Read<(SaleTerms, Vec<u32>)>> {
+    pub(super) async fn current_terms(self, event: EventId) -> BackendResult<Read<CurrentTerms>> {
         let sale = self.service.frozen_sale(self.cx, event).await?;
-        Ok(sale.map(|sale| (sale.current_terms(), sale.area_counts().iter().map(Counts::total).collect())))
+        Ok(sale.map(|sale| CurrentTerms {
+            terms: sale.current_terms(),
+            area_capacities: sale.area_counts().iter().map(Counts::total).collect(),
+        }))
     }
 
     pub(super) async fn waiting_users(self, event: EventId, after: Option<UserId>, limit: usize) -> BackendResult<Read<Vec<UserId>>> {
@@ -177,11 +282,11 @@ impl Local<'_> {
         self.seats(|ledger| ledger.hold(event, hold)).await
     }
 
-    pub(super) async fn ticket(self, event: EventId, ticket: TicketId) -> BackendResult<Read<Option<(TicketRecord, Option<TicketType>)>>> {
+    pub(super) async fn ticket(self, event: EventId, ticket: TicketId) -> BackendResult<Read<Option<TypedTicket>>> {
         let select = |ledger: &SeatLedger| {
             let (sale, ticket) = (ledger.event(event)?, ledger.ticket(event, ticket)?);
             let ticket_type = ticket.ticket_type.and_then(|number| sale.terms().ticket_type(number).cloned());
-            Some((ticket, ticket_type))
+            Some(TypedTicket { ticket, ticket_type })
         };
         let found = self.service.find(self.cx, self.service.seats(event)?, select).await?;
         found.map_or_else(|| self.done(None), |found| Ok(found.map(Some)))
@@ -192,17 +297,17 @@ impl Local<'_> {
         found.ok_or(Failure::NotFound("event"))
     }
 
-    pub(super) async fn grants(self, event: EventId) -> BackendResult<Read<(Vec<String>, Vec<Gate>)>> {
+    pub(super) async fn grants(self, event: EventId) -> BackendResult<Read<Grants>> {
         let of_sale = |sale: &EventSale| {
             let codes = sale.promos().filter(|(promo, _)| promo.active).map(|(promo, _)| promo.code.to_string());
-            (codes.collect(), sale.gates().to_vec())
+            Grants { promo_codes: codes.collect(), gates: sale.gates().to_vec() }
         };
         self.seats(|ledger| ledger.event(event).map(of_sale).unwrap_or_default()).await
     }
 
-    pub(super) async fn order(self, event: EventId, order: OrderId) -> BackendResult<Read<Option<(Currency, Order, Steady)>>> {
+    pub(super) async fn order(self, event: EventId, order: OrderId) -> BackendResult<Read<Option<FoundOrder>>> {
         let found = self.service.order_of_event(self.cx, event, order).await?;
-        self.done(found.map(|found| (found.currency, found.order, self.service.steady(self.group))))
+        self.done(found.map(|found| FoundOrder { currency: found.currency, order: found.order, now: self.service.steady(self.group) }))
     }
 
     pub(super) async fn orders_in_memory(self, orders: Vec<(EventId, OrderId)>) -> BackendResult<Read<Vec<(EventId, Order)>>> {
@@ -218,7 +323,7 @@ impl Local<'_> {
         .await
     }
 
-    pub(super) async fn orders_after(self, event: EventId, after: OrderId, attempts: usize) -> BackendResult<Read<(Currency, Vec<Order>)>> {
+    pub(super) async fn orders_after(self, event: EventId, after: OrderId, attempts: usize) -> BackendResult<Read<OrderBatch>> {
         let mut left = attempts;
         let mut has_room = |order: &Order| {
             let had_room = left > 0;
@@ -227,7 +332,7 @@ impl Local<'_> {
         };
         Ok(self.service.frozen_sale(self.cx, event).await?.map(|sale| {
             let orders = sale.orders().filter(|order| order.id > after && !order.attempts.is_empty());
-            (sale.terms().currency, orders.take_while(|order| has_room(order)).cloned().collect())
+            OrderBatch { currency: sale.terms().currency, orders: orders.take_while(|order| has_room(order)).cloned().collect() }
         }))
     }
 
@@ -235,9 +340,9 @@ impl Local<'_> {
         self.seats(|ledger| ledger.undelivered(user)).await
     }
 
-    pub(super) async fn ticket_states(self, tickets: Vec<(EventId, TicketId, u32)>) -> BackendResult<Read<Vec<Option<TicketState>>>> {
+    pub(super) async fn ticket_states(self, tickets: Vec<TicketEpoch>) -> BackendResult<Read<Vec<Option<TicketState>>>> {
         let now = self.service.clock();
-        let state = |ledger: &SeatLedger, (event, ticket, epoch)| match ledger.event(event) {
+        let state = |ledger: &SeatLedger, TicketEpoch { event, ticket, epoch }| match ledger.event(event) {
             Some(sale) => sale.ticket(ticket).filter(|known| known.epoch == epoch).and_then(|_| sale.ticket_state(ticket, now)),
             None => ledger.stubs().archived(event).map(|_| TicketState::Past),
         };
@@ -259,12 +364,13 @@ impl Local<'_> {
         self.seats(|ledger| ledger.tickets_addressed_to(&email)).await
     }
 
-    pub(super) async fn waitlists(self, user: UserId) -> BackendResult<Read<Vec<(EventId, WaitlistView, bool)>>> {
+    pub(super) async fn waitlists(self, user: UserId) -> BackendResult<Read<Vec<WaitlistEntry>>> {
         let entries = |ledger: &SeatLedger| -> Vec<_> {
             ledger.events().filter_map(|sale| Some((sale.id(), sale.waitlist_entry(user, ledger.now())?))).collect()
         };
         let found = self.seats(entries).await?;
-        Ok(found.map(|entries| entries.into_iter().map(|(event, entry)| (event, entry, self.service.is_over(event))).collect()))
+        let entry = |(event, view)| WaitlistEntry { event, view, is_sale_over: self.service.is_over(event) };
+        Ok(found.map(|entries| entries.into_iter().map(entry).collect()))
     }
 
     pub(super) async fn activity(self, user: UserId) -> BackendResult<Read<Activity>> {
@@ -322,19 +428,25 @@ impl Local<'_> {
         self.done((!self.service.payments.takes_payments() || self.service.reconcile_open(attempts).await.is_ok()).then_some(count))
     }
 
-    pub(super) async fn pending_refund(self, from: RefundId) -> BackendResult<Read<Option<(RefundId, EventId, OrderId, String)>>> {
+    pub(super) async fn pending_refund(self, from: RefundId) -> BackendResult<Read<Option<PendingRefund>>> {
         let first = self.seats(|ledger| ledger.pending_refunds(from, 1).pop()).await?;
-        Ok(first.map(|open| open.map(|open| (open.refund.id, open.event, open.order, open.reference.to_string()))))
+        Ok(first.map(|open| {
+            open.map(|open| PendingRefund {
+                refund: open.refund.id,
+                event: open.event,
+                order: open.order,
+                reference: open.reference.to_string(),
+            })
+        }))
     }
 
     /// If no node has the whole list, nobody can use it any more.
-    pub(super) async fn queues(self) -> BackendResult<Read<Vec<(EventId, bool)>>> {
+    pub(super) async fn queues(self) -> BackendResult<Read<Vec<KeptList>>> {
         let service = self.service;
         let events =
             self.seats(|ledger| ledger.events().filter(|sale| sale.queue().is_some()).map(EventSale::id).collect::<Vec<_>>()).await?;
-        let is_needed = |event| !service.is_over(event) && !service.lists().get(event).has_lost_tiles();
-        Ok(events
-            .map(|events| events.into_iter().filter(|event| service.keeps_list(*event)).map(|event| (event, is_needed(event))).collect()))
+        let list = |event| KeptList { event, is_needed: !service.is_over(event) && !service.lists().get(event).has_lost_tiles() };
+        Ok(events.map(|events| events.into_iter().filter(|event| service.keeps_list(*event)).map(list).collect()))
     }
 
     pub(super) async fn join_list(self, event: EventId) -> BackendResult<Streamed<Option<Tree>>> {
@@ -350,7 +462,7 @@ impl Local<'_> {
             (self.seats(|ledger| (ledger.events().count(), ledger.stubs().clone())).await?, self.service.due_for_archive(self.group));
         Ok(found.map(|(in_memory, stubs)| {
             let archived = stubs.all().filter(|stub: &&Stub| stub.is_archived).count();
-            ([in_memory, archived, stubs.files().count()], due, stubs.recalls().collect())
+            ArchiveCounts { in_memory, archived, files: stubs.files().count(), due, recalling: stubs.recalls().collect() }
         }))
     }
 

@@ -39,9 +39,9 @@ const JOURNAL_BYTES: usize = 256 * 1024;
 /// The members of a group.
 #[derive(Clone, Debug, Encode, Decode)]
 pub struct GroupMembers {
-    /// Term, node and index of the entry that has set them.
+    /// The entry that has set them.
     #[n(0)]
-    pub id: (u64, u64, u64),
+    pub id: WireEntryId,
     #[n(1)]
     pub voters: Vec<u64>,
     #[n(2)]
@@ -53,8 +53,61 @@ pub struct GroupMembers {
     pub leader: Option<u64>,
 }
 
-/// The last index, the incarnation, the digest and the encoded stamp of a snapshot.
-pub type SnapshotHead = (u64, u64, [u8; 16], ByteVec);
+/// An [`EntryId`] in a query.
+#[derive(Clone, Copy, Debug, Encode, Decode)]
+pub struct WireEntryId {
+    #[n(0)]
+    term: u64,
+    #[n(1)]
+    node: u64,
+    #[n(2)]
+    index: u64,
+}
+
+impl From<EntryId> for WireEntryId {
+    fn from(EntryId { term, node, index }: EntryId) -> Self {
+        Self { term, node, index }
+    }
+}
+
+impl From<WireEntryId> for EntryId {
+    fn from(WireEntryId { term, node, index }: WireEntryId) -> Self {
+        Self { term, node, index }
+    }
+}
+
+/// An [`Entry`] in a query.
+#[derive(Encode, Decode)]
+pub struct WireEntry {
+    #[n(0)]
+    id: WireEntryId,
+    #[n(1)]
+    payload: ByteVec,
+}
+
+/// A [`Snapshot`] without its frames.
+#[derive(Encode, Decode)]
+pub struct SnapshotHead {
+    #[n(0)]
+    index: u64,
+    #[n(1)]
+    incarnation: u64,
+    #[n(2)]
+    digest: [u8; 16],
+    /// An encoded [`Stamp`].
+    #[n(3)]
+    stamp: ByteVec,
+}
+
+#[derive(Encode, Decode)]
+pub struct JournalRange {
+    /// The position before the oldest change.
+    #[n(0)]
+    pub oldest: ChangeId,
+    /// The position after the newest change.
+    #[n(1)]
+    pub newest: ChangeId,
+}
 
 impl Local<'_> {
     /// An answer that needs no particular state.
@@ -87,20 +140,20 @@ impl Local<'_> {
 
     pub(super) async fn members(self) -> BackendResult<Read<GroupMembers>> {
         let status = self.service.group(self.group)?.status();
-        let (EntryId { term, node, index }, numbers) = (status.membership, |nodes: Vec<NodeId>| nodes.iter().map(|node| node.0).collect());
+        let numbers = |nodes: Vec<NodeId>| nodes.iter().map(|node| node.0).collect();
         let leader = status.leader.filter(|_| status.role != Role::Stopped).map(|leader| leader.0);
         let (voters, learners) = (numbers(status.voters), numbers(status.learners));
-        self.done(GroupMembers { id: (term, node, index), voters, learners, is_joint: status.is_joint, leader })
+        self.done(GroupMembers { id: status.membership.into(), voters, learners, is_joint: status.is_joint, leader })
     }
 
     pub(super) async fn change_members(
         self,
-        (term, node, index): (u64, u64, u64),
+        from: WireEntryId,
         voters: Vec<u64>,
         members: Vec<u64>,
     ) -> BackendResult<Read<Result<Option<Vec<u64>>, String>>> {
         let ids = |nodes: Vec<u64>| nodes.into_iter().map(NodeId).collect();
-        let target = TargetMembers { from: EntryId { term, node, index }, voters: ids(voters), members: ids(members) };
+        let target = TargetMembers { from: from.into(), voters: ids(voters), members: ids(members) };
         let handle = self.service.group(self.group)?;
         self.done(match handle.change_members(&target).await {
             Ok(MembershipStep::Done { behind }) => Ok(Some(behind.into_iter().map(|node| node.0).collect())),
@@ -139,7 +192,7 @@ impl Local<'_> {
             if is_complete && batch.is_end && applied > batch.rows.last().map_or(after.index, |row| row.index) {
                 batch.rows.push(JournalRow { index: applied, at: Default::default(), changes: Vec::new(), digest: None });
             }
-            Ok((batch.rows, batch.is_end))
+            Ok(batch)
         };
         self.done(tokio::task::spawn_blocking(read).await.map_err(|_| Failure::Overloaded(1_000))?)
     }
@@ -157,9 +210,9 @@ impl Local<'_> {
         self.done(Box::pin(self.service.missing_copies(self.cx, self.group, images)).await?)
     }
 
-    pub(super) async fn journal_range(self) -> BackendResult<Read<(ChangeId, ChangeId)>> {
+    pub(super) async fn journal_range(self) -> BackendResult<Read<JournalRange>> {
         let newest = self.service.newest_change(self.group);
-        self.done((self.service.feed.journal().oldest(self.group).unwrap_or(newest), newest))
+        self.done(JournalRange { oldest: self.service.feed.journal().oldest(self.group).unwrap_or(newest), newest })
     }
 
     pub(super) async fn digest(self) -> BackendResult<Read<Option<[u8; 16]>>> {
@@ -172,15 +225,11 @@ impl Local<'_> {
         self.position().await?;
         let snapshot = self.service.group(self.group)?.snapshot().await.map_err(|error| Failure::NotReady(error.to_string()))?;
         let Some(Snapshot { index, incarnation, digest, stamp, frames }) = snapshot else { return Ok(Streamed { head: None, more: None }) };
-        Ok(Streamed { head: Some((index, incarnation, digest.to_le_bytes(), stamp.encode_to_vec().into())), more: Some(messages(frames)) })
+        let head = SnapshotHead { index, incarnation, digest: digest.to_le_bytes(), stamp: stamp.encode_to_vec().into() };
+        Ok(Streamed { head: Some(head), more: Some(messages(frames)) })
     }
 
-    pub(super) async fn entries(
-        self,
-        first: u64,
-        end: u64,
-        bytes_max: usize,
-    ) -> BackendResult<Read<Option<Vec<(u64, u64, u64, ByteVec)>>>> {
+    pub(super) async fn entries(self, first: u64, end: u64, bytes_max: usize) -> BackendResult<Read<Option<Vec<WireEntry>>>> {
         // Entries that are not applied may still be replaced.
         let (position, history) = (self.position().await?, self.service.group(self.group)?.history());
         let end = end.min(position.revision.index + 1);
@@ -188,7 +237,7 @@ impl Local<'_> {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(position.map(|()| None)),
             read => read.map_err(|error| Failure::NotReady(error.to_string()))?,
         };
-        let entries = entries.into_iter().map(|Entry { id, payload }| (id.index, id.term, id.node, Vec::from(payload).into()));
+        let entries = entries.into_iter().map(|Entry { id, payload }| WireEntry { id: id.into(), payload: Vec::from(payload).into() });
         Ok(position.map(|()| Some(entries.collect())))
     }
 }
@@ -231,7 +280,7 @@ impl Source for RemoteHistory {
         // The holder may take a minute to write it.
         ask.cx.deadline += Duration::from_secs(60);
         let Streamed { head, more } = ask.snapshot().await.map_err(|failure| self.error(&failure))?;
-        let Some((index, incarnation, digest, stamp)) = head else { return Ok(None) };
+        let Some(SnapshotHead { index, incarnation, digest, stamp }) = head else { return Ok(None) };
         let (stamp, frames) = (Stamp::decode(&stamp[..]).map_err(io::Error::other)?, Box::new(blocking_messages(more)));
         Ok(Some(Snapshot { index, incarnation, digest: u128::from_le_bytes(digest), stamp, frames }))
     }
@@ -240,10 +289,7 @@ impl Source for RemoteHistory {
         let read = self.ask().entries(range.start, range.end, bytes_max).await.map_err(|failure| self.error(&failure))?;
         let purged =
             || io::Error::new(io::ErrorKind::NotFound, format!("entry {} of g{} is no longer in the log", range.start, self.end.group));
-        let entry = |(index, term, node, payload): (_, _, _, ByteVec)| Entry {
-            id: EntryId { term, node, index },
-            payload: Vec::from(payload).into(),
-        };
+        let entry = |WireEntry { id, payload }| Entry { id: id.into(), payload: Vec::from(payload).into() };
         Ok(read.value.ok_or_else(purged)?.into_iter().map(entry).collect())
     }
 }

@@ -15,8 +15,34 @@ use crate::process::blocking::blocking;
 /// Accounts that are read at a time. Their group cannot apply entries meanwhile.
 const PEOPLE_BATCH: usize = 1_024;
 
-/// An account, if it exists, and the times of its group's last entry.
-pub type AccountState = (Option<Account>, Now);
+#[derive(Encode, Decode)]
+pub struct AccountState {
+    #[n(0)]
+    pub account: Option<Account>,
+    /// The times of the last entry of the account's group.
+    #[n(1)]
+    pub now: Now,
+}
+
+/// Who has an e-mail address.
+#[derive(Encode, Decode)]
+pub struct AddressOwner {
+    /// The account that still has it as its first address.
+    #[n(0)]
+    pub account: Option<Account>,
+    #[n(1)]
+    pub pointer: Option<Pointer>,
+}
+
+/// An address that points to an account.
+#[derive(Encode, Decode)]
+pub struct AddressChange {
+    #[n(0)]
+    pub email: String,
+    /// The number of the account's change to this address.
+    #[n(1)]
+    pub change: u32,
+}
 
 /// What a replica knows about an access token and its account.
 #[derive(Encode, Decode)]
@@ -69,11 +95,11 @@ impl Local<'_> {
     }
 
     pub(super) async fn account(self, user: UserId) -> BackendResult<Read<AccountState>> {
-        self.accounts(|ledger| (ledger.user(user).cloned(), ledger.now())).await
+        self.accounts(|ledger| AccountState { account: ledger.user(user).cloned(), now: ledger.now() }).await
     }
 
-    pub(super) async fn address(self, email: String) -> BackendResult<Read<(Option<Account>, Option<Pointer>)>> {
-        self.accounts(|ledger| (ledger.user_by_email(&email).cloned(), ledger.pointer(&email))).await
+    pub(super) async fn address(self, email: String) -> BackendResult<Read<AddressOwner>> {
+        self.accounts(|ledger| AddressOwner { account: ledger.user_by_email(&email).cloned(), pointer: ledger.pointer(&email) }).await
     }
 
     pub(super) async fn password_wait(self, name: String) -> BackendResult<Read<Option<Timestamp>>> {
@@ -126,8 +152,11 @@ impl Local<'_> {
         .await
     }
 
-    pub(super) async fn pointers_to(self, user: UserId) -> BackendResult<Read<Vec<(String, u32)>>> {
-        self.accounts(|ledger| ledger.pointers_to(user).into_iter().map(|(email, change)| (email.to_string(), change)).collect()).await
+    pub(super) async fn pointers_to(self, user: UserId) -> BackendResult<Read<Vec<AddressChange>>> {
+        self.accounts(|ledger| {
+            ledger.pointers_to(user).into_iter().map(|(email, change)| AddressChange { email: email.to_string(), change }).collect()
+        })
+        .await
     }
 
     pub(super) async fn tickets_of(self, user: UserId, limit: usize) -> BackendResult<Read<Vec<TicketRecord>>> {

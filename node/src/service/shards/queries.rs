@@ -5,25 +5,26 @@ use std::time::Duration;
 
 use boxoffice_api::backend::{BackendResult, Read};
 use boxoffice_cluster_config::ids::GroupId;
-use boxoffice_ledger::accounts::{Account, ClusterIdentity, Pointer};
-use boxoffice_ledger::command::{Delivery, SaleTerms};
+use boxoffice_ledger::accounts::{Account, ClusterIdentity};
+use boxoffice_ledger::command::Delivery;
 use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, MediaHash, OrderId, PlanHash, RefundId, Request, SessionId, TicketId, UserId};
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::change::ChangeId;
 use boxoffice_ledger::model::merkle::Tree;
 use boxoffice_ledger::model::orders::Order;
-use boxoffice_ledger::model::ticket_types::TicketType;
 use boxoffice_ledger::model::tickets::{TicketRecord, TicketState};
-use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::HoldInfo;
-use boxoffice_ledger::seats::{Gate, ListedFile, WaitlistView};
-use boxoffice_ledger::time::{Steady, Timestamp};
+use boxoffice_ledger::seats::{Gate, ListedFile};
+use boxoffice_ledger::time::Timestamp;
 use boxoffice_raft::peers::calls::Answer;
 use minicbor::bytes::ByteVec;
 
-use super::of_events::{Activity, ArchiveCounts, Figures, MapState, SaleFacts};
-use super::of_groups::{GroupMembers, SnapshotHead};
-use super::of_users::{AccountState, Contact, TokenState};
+use super::of_events::{
+    Activity, ArchiveCounts, CurrentTerms, Figures, FoundOrder, Grants, KeptList, MapState, OrderBatch, PendingRefund, SaleFacts,
+    TicketEpoch, TypedTicket, WaitlistEntry,
+};
+use super::of_groups::{GroupMembers, JournalRange, SnapshotHead, WireEntry, WireEntryId};
+use super::of_users::{AccountState, AddressChange, AddressOwner, Contact, TokenState};
 use super::wire::{self, Streamed};
 use super::{Ask, Local, WireHeaders, WireResponse};
 use crate::changes::journal::JournalRows;
@@ -48,7 +49,7 @@ macro_rules! queries {
 
         /// Answers the query of another node.
         pub(super) async fn answer(service: &Service, group: GroupId, request: &[u8]) -> Answer {
-            let Some((number, cx, arguments)) = wire::open(request) else { return wire::unknown_query() };
+            let Some(wire::Query { number, cx, arguments }) = wire::open(request) else { return wire::unknown_query() };
             let local = Local { service, cx, group };
             let answering: futures::future::BoxFuture<'_, Answer> = match number {
                 $($number => {
@@ -77,7 +78,7 @@ queries! {
     6 fn members() -> Read<GroupMembers>;
     /// One step from a membership towards these voters and members. Returns the members that are behind if the target is reached, `None`
     /// after a change, or else what the step waits for.
-    7 fn change_members(from: (u64, u64, u64), voters: Vec<u64>, members: Vec<u64>) -> Read<Result<Option<Vec<u64>>, String>>;
+    7 fn change_members(from: WireEntryId, voters: Vec<u64>, members: Vec<u64>) -> Read<Result<Option<Vec<u64>>, String>>;
     /// Moves the leadership to the preferred node. Returns that node, unless it led already.
     8 fn rebalance() -> Read<Option<u64>>;
     /// Sets the group's time back if it is ahead. Returns by how many microseconds.
@@ -85,13 +86,13 @@ queries! {
     /// The change journal after a position. With `marks_end`, the newest rows are followed by an empty one at the last applied entry.
     10 fn journal(after: ChangeId, marks_end: bool) -> Read<JournalRows>;
     /// The positions before the oldest change in the journal, and after the newest.
-    11 fn journal_range() -> Read<(ChangeId, ChangeId)>;
+    11 fn journal_range() -> Read<JournalRange>;
     /// The digest of the state at the revision, if the replica still has it.
     12 fn digest() -> Read<Option<[u8; 16]>>;
     /// A new snapshot, followed by its frames.
     13 fn snapshot() -> Streamed<Option<SnapshotHead>>;
-    /// Index, term, node and payload of log entries from `first` on, up to the revision of the context. `None` if they are purged.
-    14 fn entries(first: u64, end: u64, bytes_max: usize) -> Read<Option<Vec<(u64, u64, u64, ByteVec)>>>;
+    /// The log entries from `first` on, up to the revision of the context. `None` if they are purged.
+    14 fn entries(first: u64, end: u64, bytes_max: usize) -> Read<Option<Vec<WireEntry>>>;
     /// What the group needs outside its ledger, and this holder does not have; for people. The catalog also needs `images`.
     15 fn missing_copies(images: Vec<MediaHash>) -> Read<Vec<String>>;
     /// The images that this holder stores.
@@ -102,7 +103,7 @@ queries! {
     20 fn token_state(user: UserId, version: u32, session: Option<SessionId>) -> Read<TokenState>;
     21 fn account(user: UserId) -> Read<AccountState>;
     /// The account that still has this as its first address, or else the pointer to another one.
-    22 fn address(email: String) -> Read<(Option<Account>, Option<Pointer>)>;
+    22 fn address(email: String) -> Read<AddressOwner>;
     /// Until when unknown devices must wait before they try another password for this name.
     23 fn password_wait(name: String) -> Read<Option<Timestamp>>;
     24 fn identity() -> Read<ClusterIdentity>;
@@ -114,7 +115,7 @@ queries! {
     /// The guests who handed their tickets over to an account, and all guests with an address.
     28 fn guests_of(heir: UserId, email: Option<String>) -> Read<Vec<Account>>;
     /// The addresses that point to an account, each with the number of its change.
-    29 fn pointers_to(user: UserId) -> Read<Vec<(String, u32)>>;
+    29 fn pointers_to(user: UserId) -> Read<Vec<AddressChange>>;
     /// The newest tickets of an account.
     30 fn tickets_of(user: UserId, limit: usize) -> Read<Vec<TicketRecord>>;
     31 fn orders_of(user: UserId) -> Read<Vec<(EventId, OrderId)>>;
@@ -136,31 +137,31 @@ queries! {
     43 fn plan_exists(plan: PlanHash) -> Read<bool>;
     44 fn hold(event: EventId, hold: HoldId) -> Read<Option<HoldInfo>>;
     /// A ticket of an event in memory, with its type. A quorum confirms that there is none.
-    45 fn ticket(event: EventId, ticket: TicketId) -> Read<Option<(TicketRecord, Option<TicketType>)>>;
+    45 fn ticket(event: EventId, ticket: TicketId) -> Read<Option<TypedTicket>>;
     /// The gates of an event in memory. Fails if it is archived or unknown.
     46 fn gates(event: EventId) -> Read<Vec<Gate>>;
     /// The active promo codes and the gates of an event; none unless it is in memory.
-    47 fn grants(event: EventId) -> Read<(Vec<String>, Vec<Gate>)>;
-    /// An order, from memory or from the archive, and the steady time of its group.
-    48 fn order(event: EventId, order: OrderId) -> Read<Option<(Currency, Order, Steady)>>;
+    47 fn grants(event: EventId) -> Read<Grants>;
+    /// An order, from memory or from the archive.
+    48 fn order(event: EventId, order: OrderId) -> Read<Option<FoundOrder>>;
     /// Those of these orders whose events are in memory.
     49 fn orders_in_memory(orders: Vec<(EventId, OrderId)>) -> Read<Vec<(EventId, Order)>>;
     /// The events that may have orders, from this one on.
     50 fn events_with_orders(from: EventId) -> Read<Vec<EventId>>;
     /// The orders of an event after this one, until they have `attempts` attempts.
-    51 fn orders_after(event: EventId, after: OrderId, attempts: usize) -> Read<(Currency, Vec<Order>)>;
+    51 fn orders_after(event: EventId, after: OrderId, attempts: usize) -> Read<OrderBatch>;
     /// The records for an account that wait in the outbox.
     52 fn undelivered(user: UserId) -> Read<Vec<Delivery>>;
     /// The present states of tickets with these epochs; `None` where the replica has another epoch.
-    53 fn ticket_states(tickets: Vec<(EventId, TicketId, u32)>) -> Read<Vec<Option<TicketState>>>;
+    53 fn ticket_states(tickets: Vec<TicketEpoch>) -> Read<Vec<Option<TicketState>>>;
     /// The state that a ticket had when its event was archived; `None` if the event is back.
     54 fn past_ticket_state(event: EventId, ticket: TicketId) -> Read<Option<TicketState>>;
     /// The tickets that are offered to an address.
     55 fn offers(email: String) -> Read<Vec<TicketRecord>>;
     /// The same, including expired offers.
     56 fn addressed_to(email: String) -> Read<Vec<(EventId, TicketId)>>;
-    /// The entries of an account in waiting lists, each with whether its sale is over.
-    57 fn waitlists(user: UserId) -> Read<Vec<(EventId, WaitlistView, bool)>>;
+    /// The entries of an account in waiting lists.
+    57 fn waitlists(user: UserId) -> Read<Vec<WaitlistEntry>>;
     58 fn activity(user: UserId) -> Read<Activity>;
     /// Brings an archived event back.
     59 fn recall(event: EventId) -> Read<()>;
@@ -170,10 +171,10 @@ queries! {
     61 fn reconcile(event: EventId, order: OrderId, attempt: AttemptId) -> Read<StepOutcome>;
     /// Runs a step of every open attempt, if there is a provider. Returns their number; `None` if the provider does not respond.
     62 fn reconcile_all() -> Read<Option<u64>>;
-    /// The first refund from this one on that is pending at the provider, with its order and the reference of its payment.
-    63 fn pending_refund(from: RefundId) -> Read<Option<(RefundId, EventId, OrderId, String)>>;
-    /// The events whose join lists are kept, each with whether people still need it.
-    64 fn queues() -> Read<Vec<(EventId, bool)>>;
+    /// The first refund from this one on that is pending at the provider.
+    63 fn pending_refund(from: RefundId) -> Read<Option<PendingRefund>>;
+    /// The events whose join lists are kept.
+    64 fn queues() -> Read<Vec<KeptList>>;
     /// The tree of a join list, followed by its tiles.
     65 fn join_list(event: EventId) -> Streamed<Option<Tree>>;
     66 fn archive_counts() -> Read<ArchiveCounts>;
@@ -191,7 +192,7 @@ queries! {
     /// Whether any payment keeps seats pinned.
     73 fn live_attempt_exists() -> Read<bool>;
     /// The terms of a sale with its current prices and blocked seats, and the capacity of each area.
-    80 fn current_terms(event: EventId) -> Read<(SaleTerms, Vec<u32>)>;
+    80 fn current_terms(event: EventId) -> Read<CurrentTerms>;
     /// The people on a waiting list after this one, by id.
     81 fn waiting_users(event: EventId, after: Option<UserId>, limit: usize) -> Read<Vec<UserId>>;
 }

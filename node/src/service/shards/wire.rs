@@ -154,8 +154,16 @@ impl Ask<'_> {
     }
 }
 
-/// The number and the context of a query, and the bytes of its arguments.
-pub fn open(request: &[u8]) -> Option<(u16, Context, &[u8])> {
+/// A query from another node.
+pub struct Query<'a> {
+    pub number: u16,
+    pub cx: Context,
+    /// Still encoded, because their types depend on the number.
+    pub arguments: &'a [u8],
+}
+
+/// Decodes the start of a query.
+pub fn open(request: &[u8]) -> Option<Query<'_>> {
     let mut decoder = minicbor::Decoder::new(request);
     let (number, (left_ms, revisions, [high, low])): (u16, WireContext) = decoder.decode().ok()?;
     let freshness = match revisions.as_deref() {
@@ -167,7 +175,7 @@ pub fn open(request: &[u8]) -> Option<(u16, Context, &[u8])> {
     let left = Duration::from_millis(left_ms);
     let deadline = Instant::now().checked_add(left.saturating_sub(RESPONSE_MARGIN).max(left / 2))?;
     let cx = Context { deadline, freshness, from: None, request: RequestTag::from_halves(high, low), grant: None };
-    Some((number, cx, request.get(decoder.position()..)?))
+    Some(Query { number, cx, arguments: request.get(decoder.position()..)? })
 }
 
 pub fn answer<R: Reply>(result: BackendResult<R>) -> Answer {

@@ -17,7 +17,7 @@ use bytes::Bytes;
 
 use crate::service::catalog::events::bad_cursor;
 use crate::service::catalog::venues::page_of;
-use crate::service::shards::by_group;
+use crate::service::shards::{TicketEpoch, by_group};
 use crate::service::{Service, some, with_half_the_time};
 use crate::tickets::pass::Pass;
 use crate::tickets::{Printed, Symbol, pdf, svg};
@@ -157,10 +157,14 @@ impl Service {
     /// that its owner's group knows.
     pub async fn ticket_views(&self, cx: Context, tickets: Vec<TicketRecord>, pending: bool) -> Vec<TicketView> {
         let (cx, now) = (Context { freshness: Freshness::Local, ..with_half_the_time(cx) }, self.clock());
-        let valid = tickets.iter().filter(|ticket| admits(ticket.state(now))).map(|ticket| (ticket.event, ticket.id, ticket.epoch));
-        let asked = by_group(valid, |(event, ..)| self.event_group(*event)).into_iter().map(|(group, tickets)| async move {
+        let valid = tickets.iter().filter(|ticket| admits(ticket.state(now))).map(|ticket| TicketEpoch {
+            event: ticket.event,
+            ticket: ticket.id,
+            epoch: ticket.epoch,
+        });
+        let asked = by_group(valid, |ticket| self.event_group(ticket.event)).into_iter().map(|(group, tickets)| async move {
             let states = self.ask(cx, group).ticket_states(tickets.clone()).await.map(|read| read.value).unwrap_or_default();
-            tickets.into_iter().zip(states).filter_map(|((_, id, _), state)| Some((id, state?))).collect::<Vec<_>>()
+            tickets.into_iter().zip(states).filter_map(|(known, state)| Some((known.ticket, state?))).collect::<Vec<_>>()
         });
         let states: BTreeMap<TicketId, TicketState> = futures::future::join_all(asked).await.into_iter().flatten().collect();
         let view = |ticket: TicketRecord| {

@@ -19,6 +19,7 @@ use boxoffice_macros::async_trait;
 
 use crate::service::catalog::event_input::part_of;
 use crate::service::catalog::events::invalid;
+use crate::service::shards::TypedTicket;
 use crate::service::{Service, linearizable};
 use crate::tickets::keys::from_keyboard_input;
 
@@ -75,7 +76,7 @@ impl Gates for Service {
         let applied = self.ticket_write(cx, claim.event, made.request(), TicketAction::Scan(made.scan(self.clock()))).await?;
         let TicketOutcome::Scanned(Scanned { user, entries, at, .. }) = applied.outcome else { return Err(Failure::Unknown) };
         // The seat and the type of an issued ticket never change, so this replica is good enough even if it is slightly behind.
-        let (ticket, ticket_type) =
+        let TypedTicket { ticket, ticket_type } =
             self.ask_event(cx, claim.event).ticket(claim.event, claim.ticket).await?.value.ok_or(Failure::Unknown)?;
         let initials = self.initials(cx, user).await;
         Ok(applied.written(ScanView { ticket, ticket_type, initials, direction, entries, at }))

@@ -110,7 +110,7 @@ impl Service {
         let WriteContext { cx, caller, request } = write;
         let found = self.ask_event(linearizable(cx), event).ticket(event, ticket).await?;
         let version = cx.grant.and_then(|grant| grant.version).unwrap_or(0);
-        let own = found.value.map(|(record, _)| record).filter(|record| record.user == caller.user);
+        let own = found.value.map(|found| found.ticket).filter(|record| record.user == caller.user);
         if let Some(detail) = own.and_then(|record| self.reissue_error(&record, version)) {
             let refusal = Failure::Rejected(Rejection::WrongState { detail: detail.into() }, found.revision);
             self.refuse_if_new(cx, self.event_group(event), request, refusal).await?;
