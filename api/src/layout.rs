@@ -5,7 +5,7 @@ use std::ops::Range;
 use std::sync::{Arc, OnceLock};
 
 use boxoffice_ledger::ids::{EventId, PlanHash};
-use boxoffice_ledger::model::plan::{AreaIndex, Plan, PlanIndex, Row, Seat, SeatIndex, Section, SectionIndex};
+use boxoffice_ledger::model::plan::{AreaIndex, LocatedSeat, Plan, PlanIndex, SeatIndex, SectionIndex};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::outcome::Rejection;
 use bytes::Bytes;
@@ -27,14 +27,6 @@ pub struct Layout {
     pub json: [OnceLock<Bytes>; 2],
 }
 
-/// A seat with its section and row.
-#[derive(Clone, Copy)]
-pub struct LocatedSeat<'a> {
-    pub section: &'a Section,
-    pub row: &'a Row,
-    pub seat: &'a Seat,
-}
-
 impl Layout {
     /// Indexes a plan.
     pub fn new(hash: PlanHash, plan: &Arc<Plan>) -> Self {
@@ -52,7 +44,7 @@ impl Layout {
 
     /// The seat at an index.
     pub fn place(&self, index: SeatIndex) -> Option<LocatedSeat<'_>> {
-        self.index.parts(index).map(|(section, row, seat)| LocatedSeat { section, row, seat })
+        self.index.parts(index)
     }
 
     /// The seat with this label, `SECTION-ROW-SEAT`.
@@ -80,13 +72,6 @@ impl Layout {
     pub fn area_by_name(&self, name: &str) -> Option<AreaIndex> {
         let at = self.plan().areas.iter().position(|area| area.name == name)?;
         u16::try_from(at).ok().map(AreaIndex)
-    }
-}
-
-impl LocatedSeat<'_> {
-    /// The seat's label, `SECTION-ROW-SEAT`.
-    pub fn label(&self) -> String {
-        [self.section.name.as_str(), &self.row.name, &self.seat.name].join("-")
     }
 }
 

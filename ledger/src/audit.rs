@@ -5,6 +5,7 @@
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::ops::Range;
 
 use crate::codec::{self, CodecError};
 use crate::cow::CowQueue;
@@ -283,8 +284,8 @@ impl Audit {
     }
 
     /// The number of the first entry that is kept, and the number of the next new one.
-    pub fn range(&self) -> (u64, u64) {
-        (self.entries.first_number(), self.entries.next_number())
+    pub fn range(&self) -> Range<u64> {
+        self.entries.first_number()..self.entries.next_number()
     }
 
     pub fn entry(&self, number: u64) -> Option<&AuditEntry> {
@@ -371,7 +372,7 @@ fn truncate_text(text: &str) -> String {
 
 /// The entries after number `after`, at most `limit`.
 pub fn page(audit: &Audit, after: Option<u64>, limit: usize) -> Vec<&AuditEntry> {
-    let (first, next) = audit.range();
+    let Range { start: first, end: next } = audit.range();
     let from = after.map_or(first, |after| after.saturating_add(1).max(first));
     (from..next).take(limit).filter_map(|number| audit.entry(number)).collect()
 }
@@ -405,7 +406,7 @@ mod tests {
     #[test]
     fn the_oldest_are_forgotten_and_the_chain_goes_on() {
         let audit = trail(ENTRIES_MAX as u64 + 5);
-        assert_eq!(audit.range(), (5, ENTRIES_MAX as u64 + 5));
+        assert_eq!(audit.range(), 5..ENTRIES_MAX as u64 + 5);
         assert_ne!(audit.root(), [0; 32]);
         audit.check().unwrap();
         assert_eq!(page(&audit, None, 2).iter().map(|entry| entry.number).collect::<Vec<_>>(), [5, 6]);

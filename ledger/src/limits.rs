@@ -1,6 +1,8 @@
 //! Limits of user input: lengths of texts, number of items in one command, highest price. The ledger enforces them. The API imports them
 //! for its schemas and rejects invalid input before it is proposed to a log.
 
+use core::ops::RangeInclusive;
+
 use crate::time::Millis;
 
 /// The longest name of an event, a venue or a performer, in characters.
@@ -48,7 +50,7 @@ pub const IMAGES_MAX: usize = 8;
 pub const PRICE_MAX: u64 = 1_000_000_000_000;
 
 /// The shortest and the longest TTL of a hold. The API accepts no less than `limits.hold_ttl_min_s` of the configuration.
-pub const HOLD_TTL_RANGE: (Millis, Millis) = (Millis::from_secs(1), Millis::from_mins(30));
+pub const HOLD_TTL_RANGE: RangeInclusive<Millis> = Millis::from_secs(1)..=Millis::from_mins(30);
 
 /// The most seats and area places in one hold.
 pub const HOLD_ITEMS_MAX: u32 = 50;
@@ -81,7 +83,7 @@ pub const QUEUE_JOINS_MAX: usize = 3_000;
 pub const QUEUE_PEOPLE_MAX: u64 = 1 << 30;
 
 /// The shortest and the longest session of a person whose turn has come in a queue. The shortest are for simulated sales.
-pub const QUEUE_SESSION_RANGE: (Millis, Millis) = (Millis::from_secs(10), Millis::from_mins(60));
+pub const QUEUE_SESSION_RANGE: RangeInclusive<Millis> = Millis::from_secs(10)..=Millis::from_mins(60);
 
 /// The longest time in which all pages ask for their turn once after the opening.
 pub const QUEUE_SPREAD_MAX: Millis = Millis::from_mins(10);

@@ -20,6 +20,16 @@ pub struct Outbox {
     waiting: u64,
 }
 
+/// How far the delivery to a target has come.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Cursor {
+    pub target: u32,
+    /// The number of the last acknowledged record.
+    pub acknowledged: u64,
+    /// The number of the last record.
+    pub last: u64,
+}
+
 /// The queue of one target.
 #[derive(Clone, Debug, Default)]
 struct Queue {
@@ -118,9 +128,9 @@ impl Outbox {
         self.records(target_of(user)).map(|(_, record)| record).filter(|record| record.user() == user).cloned().collect()
     }
 
-    /// All targets that ever had records, ascending, with the numbers of their last acknowledged and their last record.
-    pub fn cursors(&self) -> impl Iterator<Item = (u32, u64, u64)> + '_ {
-        self.targets.iter().map(|(&target, queue)| (target, queue.acknowledged, queue.last))
+    /// All targets that ever had records, ascending.
+    pub fn cursors(&self) -> impl Iterator<Item = Cursor> + '_ {
+        self.targets.iter().map(|(&target, queue)| Cursor { target, acknowledged: queue.acknowledged, last: queue.last })
     }
 
     /// Restores a target with an empty queue. Its records follow by [`Outbox::push`].
@@ -207,6 +217,9 @@ mod tests {
         outbox.acknowledge(6, 1, |_, _| ());
         assert_eq!((outbox.targets().collect::<Vec<_>>(), outbox.waiting()), (vec![4], 200));
         assert_eq!((outbox.undelivered(users[0]).len(), outbox.undelivered(users[2]).len()), (100, 0));
-        assert_eq!(outbox.cursors().collect::<Vec<_>>(), [(4, 0, 200), (5, 100, 100)]);
+        assert_eq!(
+            outbox.cursors().collect::<Vec<_>>(),
+            [Cursor { target: 4, acknowledged: 0, last: 200 }, Cursor { target: 5, acknowledged: 100, last: 100 }]
+        );
     }
 }

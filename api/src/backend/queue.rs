@@ -5,6 +5,7 @@ use std::task::{self, Poll};
 
 use boxoffice_ledger::ids::{EventId, PersonId, UserId};
 use boxoffice_ledger::model::merkle::Hash;
+use boxoffice_ledger::model::pricing::PriceRange;
 use boxoffice_ledger::model::queue::drand::Signature;
 use boxoffice_ledger::model::queue::{CloseTime, Identity, QueueAction, QueueSession, QueueTerms};
 use boxoffice_ledger::money::Currency;
@@ -42,7 +43,7 @@ pub struct QueueView {
     /// Seats and places that can be held.
     pub free: u32,
     /// The lowest and the highest price, in minor units.
-    pub prices: (u64, u64),
+    pub prices: PriceRange,
     pub currency: Currency,
     /// The sale round for new holds; `None` until all nodes support sale rounds.
     pub round: Option<SaleRound>,

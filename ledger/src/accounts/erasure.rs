@@ -19,6 +19,7 @@ use alloc::vec::Vec;
 
 use minicbor::{CborLen, Decode, Encode};
 
+use super::notices::OfferKey;
 use super::{Account, AccountLedger, ERASED, Notice, NoticeKind, check, not_found};
 use crate::audit::AuditAction;
 use crate::command::{AccountCommand, ErasureCommand, Role};
@@ -181,8 +182,8 @@ impl AccountLedger {
             _ => false,
         });
         let hash = email.hash64();
-        let keys: Vec<_> = self.offers.iter().filter(|key| key.3 == hash).copied().collect();
-        for key @ (until, user, id, _) in keys {
+        let keys: Vec<_> = self.offers.iter().filter(|key| key.address_hash == hash).copied().collect();
+        for key @ OfferKey { until, sender: user, ticket: id, .. } in keys {
             let mut purchase = self.purchase(user, order_of(id).0);
             let Some(ticket) = purchase.tickets.iter_mut().find(|ticket| ticket.id == id) else { continue };
             if ticket.offer.take_if(|offer| offer.to == email).is_none() {

@@ -288,7 +288,7 @@ impl AccountLedger {
             return;
         }
         let expired = self.offers.range((Excluded(last_offer_key(before)), Included(last_offer_key(self.now.at))));
-        let expired: Vec<(UserId, TicketId)> = expired.map(|&(_, user, ticket, _)| (user, ticket)).collect();
+        let expired: Vec<(UserId, TicketId)> = expired.map(|key| (key.sender, key.ticket)).collect();
         for (user, id) in expired {
             let Some(ticket) = self.ticket(user, id).filter(|ticket| ticket.epoch <= OFFER_EPOCH_MAX) else { continue };
             let event = Some(ticket.event);
@@ -302,7 +302,7 @@ impl AccountLedger {
 
     /// When the next offer expires, as far as wall time and steady time advance alike.
     pub(super) fn next_expired_offer(&self) -> Option<Steady> {
-        let (until, ..) = self.offers.range((Excluded(last_offer_key(self.now.at)), Unbounded)).next()?;
+        let OfferKey { until, .. } = self.offers.range((Excluded(last_offer_key(self.now.at)), Unbounded)).next()?;
         Some(Steady(self.now.steady.0.saturating_add(until.0 - self.now.at.0)))
     }
 
@@ -355,18 +355,24 @@ impl AccountLedger {
     }
 }
 
-/// When an offer expires, its sender, its ticket, and a hash of its address.
-pub(super) type OfferKey = (Timestamp, UserId, TicketId, u64);
+/// An offer in the index, which is sorted by expiry.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct OfferKey {
+    pub(super) until: Timestamp,
+    pub(super) sender: UserId,
+    pub(super) ticket: TicketId,
+    pub(super) address_hash: u64,
+}
 
 /// The place of a ticket in the index of offers; `None` if it is not offered.
 pub(super) fn offer_key(ticket: &TicketRecord) -> Option<OfferKey> {
     let offer = ticket.offer.as_ref().filter(|_| !ticket.void && !ticket.moved)?;
-    Some((offer.until, ticket.user, ticket.id, offer.to.hash64()))
+    Some(OfferKey { until: offer.until, sender: ticket.user, ticket: ticket.id, address_hash: offer.to.hash64() })
 }
 
 /// The last possible place in the index of an offer that expires at this time.
 const fn last_offer_key(until: Timestamp) -> OfferKey {
-    (until, UserId(u128::MAX), TicketId(u128::MAX), u64::MAX)
+    OfferKey { until, sender: UserId(u128::MAX), ticket: TicketId(u128::MAX), address_hash: u64::MAX }
 }
 
 fn of_order(old: Option<&OrderRecord>, new: &OrderRecord) -> Option<NoticeKind> {

@@ -322,7 +322,7 @@ impl CatalogLedger {
                 self.summaries.insert(summary.event, summary);
             }
             DEMAND => self.restore_demand(codec::read_record(bytes)?),
-            VISITORS => self.visitors.restore(codec::read_record(bytes)?),
+            VISITORS => self.visitors.restore(bytes)?,
             _ => return Err(CodecError::Unknown(format!("record kind {kind} of the catalog"))),
         }
         Ok(())

@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 use minicbor::{CborLen, Decode, Encode};
 
 use super::{CatalogLedger, DEMAND, VISITORS, hash_record};
+use crate::codec::{CodecError, read_record};
 use crate::command::{EventViews, SaleSummary};
 use crate::cow::CowMap;
 use crate::digest::Accumulator;
@@ -119,8 +120,10 @@ impl DailyVisitors {
         self.events.sorted().into_iter().for_each(|(event, visitors)| writer.record(VISITORS, &(self.day, *event, visitors)));
     }
 
-    pub(super) fn restore(&mut self, (day, event, visitors): (u64, EventId, Visitors)) {
+    pub(super) fn restore(&mut self, record: &[u8]) -> Result<(), CodecError> {
+        let (day, event, visitors) = read_record(record)?;
         self.set(day, event, visitors);
+        Ok(())
     }
 
     /// Adds visitors. Returns how many of them are new on this day.

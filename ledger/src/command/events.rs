@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use super::{RefundPolicy, RefundWho, SaleTerms};
 use crate::cow::CowKey;
 use crate::ids::{EventId, MediaHash, PerformerId, PlanHash, UserId, VenueId};
-use crate::model::tickets::{DELAY_MAX, Reentry};
+use crate::model::tickets::{DELAY_MAX, Doors, Reentry};
 use crate::states::SaleState;
 use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
@@ -211,7 +211,7 @@ impl Event {
 
     /// Whether a new announcement is mailed: from publishing until the event has ended and its doors have closed.
     pub fn may_mail_announcement(&self, now: Timestamp) -> bool {
-        self.status == EventStatus::Published && (self.doors().1 > now || self.ends_at() > Some(now))
+        self.status == EventStatus::Published && (self.doors().close > now || self.ends_at() > Some(now))
     }
 
     /// The start from which deadlines count. It is far in the future while the event waits for a new date, so that none of them passes.
@@ -224,15 +224,15 @@ impl Event {
     }
 
     /// When the doors open, and when they close.
-    pub fn doors(&self) -> (Timestamp, Timestamp) {
+    pub fn doors(&self) -> Doors {
         self.terms.entry.doors(self.expected_start(), self.duration)
     }
 
     /// The doors for an uploaded scan. It may be from before a short delay, when they opened earlier.
-    pub fn doors_before_delay(&self) -> (Timestamp, Timestamp) {
-        let (open, close) = self.doors();
+    pub fn doors_before_delay(&self) -> Doors {
+        let Doors { open, close } = self.doors();
         let starts = [self.first_start, self.previous_start].into_iter().flatten().filter(|start| !self.is_postponed_from(*start));
-        (starts.map(|start| self.terms.entry.doors(start, None).0).fold(open, Timestamp::min), close)
+        Doors { open: starts.map(|start| self.terms.entry.doors(start, None).open).fold(open, Timestamp::min), close }
     }
 
     /// Whether the event now starts so long after `start` that scans for that start no longer count.
@@ -246,7 +246,7 @@ impl Event {
     pub fn refunds_until(&self, policy: &RefundPolicy) -> Option<Timestamp> {
         let earlier = if policy.until.is_some() { self.brought_forward_us() } else { 0 };
         let has_deadline = policy.who == RefundWho::Buyer || policy.until.is_some() || policy.before_start.is_some();
-        has_deadline.then(|| Timestamp(policy.deadline(self.expected_start()).0.saturating_sub(earlier)).min(self.doors().0))
+        has_deadline.then(|| Timestamp(policy.deadline(self.expected_start()).0.saturating_sub(earlier)).min(self.doors().open))
     }
 
     /// How much earlier the event starts than its first buyers were told, in microseconds.

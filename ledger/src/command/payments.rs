@@ -5,6 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::ids::{AttemptId, EventId, HoldId, OrderId, RefundId, Request, TicketId, UserId};
+use crate::model::invalid_field::InvalidField;
 use crate::model::orders::{Actor, DisputeState, InPerson, RefundReport};
 use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
@@ -73,12 +74,12 @@ impl RefundPolicy {
     }
 
     /// The first invalid field, and the allowed values.
-    pub fn invalid_field(&self) -> Option<(&'static str, &'static str)> {
+    pub fn invalid_field(&self) -> Option<InvalidField> {
         if self.keep_bps > 10_000 {
-            return Some(("/terms/refunds/keep_bps", "at most 10,000 basis points"));
+            return Some(InvalidField::new("/keep_bps", "at most 10,000 basis points"));
         }
         let limit = crate::limits::PRICE_MAX;
-        (self.keep_fixed > limit).then_some(("/terms/refunds/keep_fixed", "at most 1,000,000,000,000 minor units"))
+        (self.keep_fixed > limit).then_some(InvalidField::new("/keep_fixed", "at most 1,000,000,000,000 minor units"))
     }
 }
 
@@ -332,8 +333,8 @@ mod tests {
     fn a_policy_cannot_keep_more_than_the_price() {
         assert_eq!(RefundPolicy::default().invalid_field(), None);
         let wild = RefundPolicy { keep_bps: 10_001, ..RefundPolicy::default() };
-        assert_eq!(wild.invalid_field().map(|fault| fault.0), Some("/terms/refunds/keep_bps"));
+        assert_eq!(wild.invalid_field().map(|field| field.pointer).as_deref(), Some("/keep_bps"));
         let wild = RefundPolicy { keep_fixed: u64::MAX, ..RefundPolicy::default() };
-        assert_eq!(wild.invalid_field().map(|fault| fault.0), Some("/terms/refunds/keep_fixed"));
+        assert_eq!(wild.invalid_field().map(|field| field.pointer).as_deref(), Some("/keep_fixed"));
     }
 }

@@ -6,6 +6,7 @@ use core::ops::Range;
 
 use super::{BlockAction, RefundPolicy};
 use crate::limits::{BLOCKED_RANGES_MAX, HOLD_TTL_RANGE, OFFER_TTL_MAX, PRICE_MAX};
+use crate::model::invalid_field::InvalidField;
 use crate::model::orders::TaxRate;
 use crate::model::pricing::{Policy, invalid_policies_field};
 use crate::model::ticket_types::{TicketType, TypeNumber, TypePrice, invalid_types_field};
@@ -107,7 +108,7 @@ impl SaleTerms {
 
     /// The active types whose fixed amount no buyer would pay, because every seat always costs less. Each comes with its index.
     pub fn types_above_prices(&self) -> impl Iterator<Item = (usize, &TicketType)> {
-        let ceiling = |(level, &price): (usize, &u64)| self.pricing.get(level).map_or(price, |policy| policy.bounds(price).1);
+        let ceiling = |(level, &price): (usize, &u64)| self.pricing.get(level).map_or(price, |policy| policy.bounds(price).max);
         let highest = self.prices.iter().enumerate().map(ceiling).max().unwrap_or(PRICE_MAX);
         let types = self.ticket_types.iter().enumerate();
         types.filter(move |(_, one)| one.is_active && matches!(one.price, TypePrice::Fixed(amount) if amount > highest))
@@ -119,25 +120,25 @@ impl SaleTerms {
     /// [`Rejection::Malformed`], for the first invalid field.
     pub(crate) fn check(&self) -> Result<(), Rejection> {
         let malformed = |pointer: &str, detail: &str| Err(Rejection::Malformed { pointer: pointer.into(), detail: detail.into() });
-        if self.hold_ttl < HOLD_TTL_RANGE.0 || self.hold_ttl > HOLD_TTL_RANGE.1 {
+        if !HOLD_TTL_RANGE.contains(&self.hold_ttl) {
             return malformed("/terms/hold_ttl", "1 second to 30 minutes");
         }
-        if self.offer_ttl.is_some_and(|ttl| ttl < HOLD_TTL_RANGE.0 || ttl > OFFER_TTL_MAX) {
+        if self.offer_ttl.is_some_and(|ttl| ttl < *HOLD_TTL_RANGE.start() || ttl > OFFER_TTL_MAX) {
             return malformed("/terms/offer_ttl", "1 second to 7 days");
         }
         if self.tax.0 > TaxRate::PPM_MAX {
             return malformed("/terms/tax", "at most 1,000,000 parts per million");
         }
-        if let Some((pointer, detail)) = self.refunds.invalid_field() {
-            return malformed(pointer, detail);
+        if let Some(InvalidField { pointer, detail }) = self.refunds.invalid_field() {
+            return malformed(&format!("/terms/refunds{pointer}"), &detail);
         }
         if let Some(problem) = self.entry.invalid_field() {
             return malformed("/terms/entry", problem);
         }
-        if let Some((pointer, detail)) = invalid_policies_field(&self.pricing, &self.prices) {
+        if let Some(InvalidField { pointer, detail }) = invalid_policies_field(&self.pricing, &self.prices) {
             return malformed(&format!("/terms/pricing{pointer}"), &detail);
         }
-        if let Some((pointer, detail)) = invalid_types_field(&self.ticket_types) {
+        if let Some(InvalidField { pointer, detail }) = invalid_types_field(&self.ticket_types) {
             return malformed(&format!("/terms/ticket_types{pointer}"), &detail);
         }
         if self.blocked.len() > BLOCKED_RANGES_MAX || !self.blocked.iter().flat_map(|(seats, _)| [seats.start, seats.end]).is_sorted() {

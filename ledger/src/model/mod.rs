@@ -3,6 +3,7 @@
 pub mod backup;
 pub mod change;
 pub mod demand;
+pub mod invalid_field;
 pub mod journal;
 pub mod members;
 pub mod merkle;

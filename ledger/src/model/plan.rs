@@ -10,7 +10,7 @@ mod validate;
 
 pub(crate) use aisles::median;
 pub use encoding::{decode_plan, encode_plan};
-pub use index::{PlanIndex, SeatPlace};
+pub use index::{LocatedSeat, PlanIndex, SeatPlace};
 pub use validate::PlanProblem;
 
 use alloc::string::String;

@@ -21,8 +21,10 @@ pub use trail::{PriceCause, PriceChange, Trail};
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
+use core::ops::RangeInclusive;
 
 use crate::limits::PRICE_MAX;
+use crate::model::invalid_field::InvalidField;
 use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
 use strum::IntoStaticStr;
@@ -34,7 +36,7 @@ pub const TIERS_MAX: usize = 20;
 pub const CURVE_POINTS_MAX: usize = 64;
 
 /// The shortest and the longest interval between two price steps.
-pub const INTERVAL_RANGE: (Millis, Millis) = (Millis::from_secs(1), Millis::from_mins(7 * 24 * 60));
+pub const INTERVAL_RANGE: RangeInclusive<Millis> = Millis::from_secs(1)..=Millis::from_mins(7 * 24 * 60);
 
 /// When places of an exhausted tier are released, the tier reopens no sooner than this after the last price change. So holding and
 /// releasing seats cannot make the price oscillate.
@@ -199,16 +201,25 @@ pub fn tier_of(tiers: &[Tier], taken: u32) -> u16 {
     tiers.len().saturating_sub(1) as u16
 }
 
+/// The lowest and the highest price, in minor units.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct PriceRange {
+    #[n(0)]
+    pub min: u64,
+    #[n(1)]
+    pub max: u64,
+}
+
 impl Policy {
     /// The lowest and the highest price under this policy, in minor units, if the current price is `price`.
-    pub fn bounds(&self, price: u64) -> (u64, u64) {
+    pub fn bounds(&self, price: u64) -> PriceRange {
         match self {
-            Self::Fixed => (price, price),
+            Self::Fixed => PriceRange { min: price, max: price },
             Self::Tiers(tiers) => {
                 let prices = || tiers.iter().map(|tier| tier.price);
-                (prices().min().unwrap_or(price), prices().max().unwrap_or(price))
+                PriceRange { min: prices().min().unwrap_or(price), max: prices().max().unwrap_or(price) }
             }
-            Self::Demand(demand) => (demand.floor, demand.ceiling),
+            Self::Demand(demand) => PriceRange { min: demand.floor, max: demand.ceiling },
         }
     }
 
@@ -242,7 +253,7 @@ impl Policy {
 
     /// The first invalid field, as a JSON pointer relative to the policy, and a description. With a price, also checks whether the policy
     /// can start from it.
-    pub fn invalid_field(&self, price: Option<u64>) -> Option<(String, String)> {
+    pub fn invalid_field(&self, price: Option<u64>) -> Option<InvalidField> {
         match self {
             Self::Fixed => None,
             Self::Tiers(tiers) => invalid_tiers_field(tiers, price),
@@ -253,25 +264,25 @@ impl Policy {
 
 /// The first invalid field in the policies of an event with these prices, as a JSON pointer relative to the list, and a description. An
 /// empty list is valid.
-pub fn invalid_policies_field(policies: &[Policy], prices: &[u64]) -> Option<(String, String)> {
+pub fn invalid_policies_field(policies: &[Policy], prices: &[u64]) -> Option<InvalidField> {
     if policies.is_empty() {
         return None;
     }
     if policies.len() != prices.len() {
-        return Some((String::new(), format!("{} policies for {} price levels", policies.len(), prices.len())));
+        return Some(InvalidField::new("", format!("{} policies for {} price levels", policies.len(), prices.len())));
     }
     let mut faults = policies.iter().zip(prices).enumerate().filter_map(|(level, (policy, &price))| {
-        let (pointer, detail) = policy.invalid_field(Some(price))?;
-        Some((format!("/{level}{pointer}"), detail))
+        let InvalidField { pointer, detail } = policy.invalid_field(Some(price))?;
+        Some(InvalidField::new(format!("/{level}{pointer}"), detail))
     });
     faults.next()
 }
 
-fn found(pointer: impl Into<String>, detail: impl Into<String>) -> Option<(String, String)> {
-    Some((pointer.into(), detail.into()))
+fn found(pointer: impl Into<String>, detail: impl Into<String>) -> Option<InvalidField> {
+    Some(InvalidField::new(pointer, detail))
 }
 
-fn invalid_tiers_field(tiers: &[Tier], price: Option<u64>) -> Option<(String, String)> {
+fn invalid_tiers_field(tiers: &[Tier], price: Option<u64>) -> Option<InvalidField> {
     if tiers.is_empty() || tiers.len() > TIERS_MAX {
         return found("/tiers", format!("1 to {TIERS_MAX} tiers are allowed"));
     }
@@ -295,8 +306,8 @@ fn invalid_tiers_field(tiers: &[Tier], price: Option<u64>) -> Option<(String, St
     }
 }
 
-fn invalid_demand_field(demand: &Demand, price: Option<u64>) -> Option<(String, String)> {
-    let (shortest, longest) = INTERVAL_RANGE;
+fn invalid_demand_field(demand: &Demand, price: Option<u64>) -> Option<InvalidField> {
+    let (shortest, longest) = INTERVAL_RANGE.into_inner();
     if demand.floor == 0 || demand.floor > PRICE_MAX {
         return found("/floor", format!("1 to {PRICE_MAX} minor units"));
     }
@@ -315,7 +326,7 @@ fn invalid_demand_field(demand: &Demand, price: Option<u64>) -> Option<(String, 
     if demand.band_bps == 0 || demand.band_bps > BPS {
         return found("/band_bps", format!("from 1 to {BPS} basis points"));
     }
-    if let Some((pointer, detail)) = curve::invalid_field(&demand.curve) {
+    if let Some(InvalidField { pointer, detail }) = curve::invalid_field(&demand.curve) {
         return found(format!("/curve{pointer}"), detail);
     }
     match price {

@@ -8,6 +8,7 @@
 
 use alloc::string::String;
 use alloc::sync::Arc;
+use core::ops::RangeInclusive;
 
 use super::plan::{AreaIndex, SeatIndex};
 use crate::money::Currency;
@@ -16,7 +17,7 @@ use minicbor::{CborLen, Decode, Encode};
 use strum::{IntoStaticStr, VariantNames};
 
 /// The shortest and the longest code, in characters.
-pub const CODE_CHARS: (usize, usize) = (3, 40);
+pub const CODE_CHARS: RangeInclusive<usize> = 3..=40;
 
 /// The most codes of an event.
 pub const CODES_MAX: usize = 1_000;
@@ -188,7 +189,7 @@ pub fn normalize(text: &str) -> Option<String> {
 
 /// Whether a text is a valid, normalised code, as far as that can be decided without Unicode's tables.
 pub fn is_normalized(code: &str) -> bool {
-    let (least, most) = CODE_CHARS;
+    let (least, most) = CODE_CHARS.into_inner();
     let fits = |letter: char| matches!(letter, 'A'..='Z' | '0'..='9' | '-' | '_' | '\u{a1}'..);
     (least..=most).contains(&code.chars().count()) && code.chars().all(fits)
 }

@@ -22,6 +22,7 @@ use strum::{EnumString, IntoStaticStr, VariantNames};
 use super::merkle::{Hash, sha256};
 use crate::ids::{PersonId, UserId};
 use crate::limits::{QUEUE_SESSION_RANGE, QUEUE_SPREAD_MAX};
+use crate::model::invalid_field::InvalidField;
 use crate::time::{Millis, Timestamp};
 use minicbor::{CborLen, Decode, Encode};
 
@@ -96,30 +97,30 @@ pub struct QueueTerms {
 
 impl QueueTerms {
     /// JSON pointer to the first invalid field, and the allowed values.
-    pub fn invalid_field(&self) -> Option<(&'static str, String)> {
-        let (shortest, longest) = QUEUE_SESSION_RANGE;
+    pub fn invalid_field(&self) -> Option<InvalidField> {
+        let (shortest, longest) = QUEUE_SESSION_RANGE.into_inner();
         if self.identities.is_empty() || !self.identities.is_sorted_by(|left, right| left < right) {
-            return Some(("/identities", "at least one, ascending, without duplicates".into()));
+            return Some(InvalidField::new("/identities", "at least one, ascending, without duplicates"));
         }
         let is_strict = |identity: &Identity| matches!(identity, Identity::Account | Identity::Partner);
         if self.opened_before.is_some() && !(self.identities.contains(&Identity::Account) && self.identities.iter().all(is_strict)) {
             let detail = "needs `identities` with `account`, and without `mail` and `work`: with those, newer accounts could still join";
-            return Some(("/opened_before", detail.into()));
+            return Some(InvalidField::new("/opened_before", detail));
         }
         if self.active_max == 0 {
-            return Some(("/active_max", "at least 1".into()));
+            return Some(InvalidField::new("/active_max", "at least 1"));
         }
         if self.rate_max == 0 {
-            return Some(("/rate_max", "at least 1".into()));
+            return Some(InvalidField::new("/rate_max", "at least 1"));
         }
         if self.session < shortest || self.session > longest {
-            return Some(("/session", format!("{} ms: 10 seconds to 60 minutes are allowed", self.session.0)));
+            return Some(InvalidField::new("/session", format!("{} ms: 10 seconds to 60 minutes are allowed", self.session.0)));
         }
         if self.spread > QUEUE_SPREAD_MAX {
-            return Some(("/spread", format!("{} ms: at most 10 minutes are allowed", self.spread.0)));
+            return Some(InvalidField::new("/spread", format!("{} ms: at most 10 minutes are allowed", self.spread.0)));
         }
         let is_known = self.beacon.as_ref().is_none_or(|name| name == drand::NAME);
-        (!is_known).then(|| ("/beacon", format!("the only beacon is {}", drand::NAME)))
+        (!is_known).then(|| InvalidField::new("/beacon", format!("the only beacon is {}", drand::NAME)))
     }
 
     /// Whether a tout cannot get this proof by the hundred. People with such a proof have no limits by address.
@@ -335,7 +336,7 @@ mod tests {
         let fault = |change: fn(&mut QueueTerms)| {
             let mut terms = good.clone();
             change(&mut terms);
-            terms.invalid_field().map(|fault| fault.0)
+            terms.invalid_field().map(|field| field.pointer)
         };
         assert_eq!(fault(|_| ()), None);
         assert_eq!(fault(|terms| terms.identities = vec![]), Some("/identities"));

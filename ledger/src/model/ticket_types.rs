@@ -7,6 +7,7 @@ use core::num::NonZeroU8;
 
 use super::pricing::BPS;
 use crate::limits::PRICE_MAX;
+use crate::model::invalid_field::InvalidField;
 use minicbor::{CborLen, Decode, Encode};
 use strum::{IntoStaticStr, VariantNames};
 
@@ -105,9 +106,9 @@ impl TypePrice {
 }
 
 /// The first invalid field of a list of types, as a JSON pointer relative to the list, and a description.
-pub(crate) fn invalid_types_field(types: &[TicketType]) -> Option<(String, String)> {
+pub(crate) fn invalid_types_field(types: &[TicketType]) -> Option<InvalidField> {
     if types.len() > TYPES_MAX {
-        return Some((String::new(), format!("at most {TYPES_MAX} types")));
+        return Some(InvalidField::new("", format!("at most {TYPES_MAX} types")));
     }
     types.iter().enumerate().find_map(|(at, one)| {
         let (field, detail) = match one.price {
@@ -119,6 +120,6 @@ pub(crate) fn invalid_types_field(types: &[TicketType]) -> Option<(String, Strin
             TypePrice::Fixed(amount) if amount > PRICE_MAX => ("amount", "at most 1,000,000,000,000 minor units"),
             _ => return None,
         };
-        Some((format!("/{at}/{field}"), detail.into()))
+        Some(InvalidField::new(format!("/{at}/{field}"), detail))
     })
 }

@@ -93,11 +93,20 @@ impl EntryTerms {
     }
 
     /// The opening and the closing time of the doors for an event with this start and duration.
-    pub fn doors(&self, starts_at: Timestamp, duration: Option<Millis>) -> (Timestamp, Timestamp) {
+    pub fn doors(&self, starts_at: Timestamp, duration: Option<Millis>) -> Doors {
         let before = self.doors_before.0.saturating_mul(1000);
         let after = self.doors_after.unwrap_or(duration.map_or(DOORS_AFTER, |duration| duration.max(DOORS_AFTER)));
-        (Timestamp(starts_at.0.saturating_sub(before)), starts_at.plus(after))
+        Doors { open: Timestamp(starts_at.0.saturating_sub(before)), close: starts_at.plus(after) }
     }
+}
+
+/// When the doors of an event open and close.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct Doors {
+    #[n(0)]
+    pub open: Timestamp,
+    #[n(1)]
+    pub close: Timestamp,
 }
 
 /// The direction of a scan.
@@ -140,7 +149,7 @@ pub struct Scan {
     pub claim: Option<Claim>,
     /// The opening and the closing time of the doors.
     #[n(4)]
-    pub doors: (Timestamp, Timestamp),
+    pub doors: Doors,
     /// The time of the scan by the device's clock, if the device was offline. Such a scan cannot be refused any more: it is always
     /// recorded, and a reason to refuse it is kept as a conflict.
     #[n(5)]

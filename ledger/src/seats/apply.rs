@@ -7,7 +7,7 @@ use super::booking::lifecycle::{forget_before, not_found};
 use super::booking::seating_index::SeatingIndex;
 use super::dispatch::run;
 use super::event::EventSale;
-use super::schedule::Schedule;
+use super::schedule::{AttemptDeadline, EndedHold, Schedule};
 use super::transaction::Transaction;
 use super::validate::{self, malformed};
 use super::{SeatLedger, archive, hashes};
@@ -378,8 +378,8 @@ impl SeatLedger {
     /// Fails every payment attempt whose deadline has passed, in order of deadline. So no fault of the provider keeps seats pinned.
     fn give_up(&mut self, changes: &mut Vec<Change>) {
         let now = self.now.steady;
-        while let Some((_, event, order)) = self.schedule.as_mut().and_then(|schedule| {
-            let due = schedule.give_ups.first().is_some_and(|due| due.0 <= now);
+        while let Some(AttemptDeadline { event, order, .. }) = self.schedule.as_mut().and_then(|schedule| {
+            let due = schedule.give_ups.first().is_some_and(|due| due.at <= now);
             if due { schedule.give_ups.pop_first() } else { None }
         }) {
             if let Some(mut tx) = self.tx(event, changes) {
@@ -393,8 +393,8 @@ impl SeatLedger {
     fn forget(&mut self) {
         let Some(before) = forget_before(self.now.steady) else { return };
         let mut unused = Vec::new();
-        while let Some((_, event, hold)) =
-            self.schedule.as_mut().and_then(|schedule| schedule.ended.pop_front_if(|ended| ended.0 <= before))
+        while let Some(EndedHold { event, hold, .. }) =
+            self.schedule.as_mut().and_then(|schedule| schedule.ended.pop_front_if(|ended| ended.at <= before))
         {
             if let Some(mut tx) = self.tx(event, &mut unused) {
                 tx.forget(hold);

@@ -385,7 +385,7 @@ impl EventSale {
             }
             TicketPlace::Seat(seat) => {
                 let parts = self.plan.parts(seat);
-                parts.map(|(section, row, seat)| (section.name.clone(), row.name.clone(), seat.name.clone())).unwrap_or_default()
+                parts.map(|parts| (parts.section.name.clone(), parts.row.name.clone(), parts.seat.name.clone())).unwrap_or_default()
             }
         }
     }

@@ -19,6 +19,7 @@ use crate::model::orders::{Attempt, Order, TicketPlace};
 use crate::model::origin::Origin;
 use crate::model::plan::{AreaIndex, SeatIndex};
 use crate::model::tickets::Reentry;
+use crate::outbox::Cursor;
 use crate::states::{HoldState, OrderState, SaleState, SeatState};
 use crate::time::Millis;
 
@@ -62,7 +63,7 @@ impl SeatLedger {
     pub(super) fn recount_digest(&self) -> Accumulator {
         let mut digest = Accumulator::default();
         self.events.values().for_each(|sale| digest.merge(sale.recount_digest()));
-        for (target, acknowledged, _) in self.outbox.cursors() {
+        for Cursor { target, acknowledged, .. } in self.outbox.cursors() {
             digest.add(hashes::cursor(target, acknowledged));
             for (sequence, record) in self.outbox.records(target) {
                 digest.add(hashes::outbox(target, sequence, hashes::delivery(record)));
@@ -73,7 +74,7 @@ impl SeatLedger {
 
     fn check_outbox(&self) -> Check {
         let mut waiting = 0;
-        for (target, acknowledged, last) in self.outbox.cursors() {
+        for Cursor { target, acknowledged, last } in self.outbox.cursors() {
             let mut expected = acknowledged;
             for (sequence, _) in self.outbox.records(target) {
                 expected += 1;
@@ -101,7 +102,7 @@ impl SeatLedger {
         must!(schedule.cancelled.is_empty(), "cancelled deadlines were not processed");
         let known: BTreeSet<_> = schedule.ended.iter().copied().collect();
         must!(known == fresh.ended.iter().copied().collect(), "the index of ended holds does not match the holds");
-        must!(schedule.ended.iter().map(|ended| ended.0).is_sorted(), "the index of ended holds is out of order");
+        must!(schedule.ended.iter().map(|ended| ended.at).is_sorted(), "the index of ended holds is out of order");
         Ok(())
     }
 }
@@ -195,7 +196,7 @@ pub(super) fn check_event(sale: &EventSale, ledger: &SeatLedger) -> Check {
 fn check_hold(sale: &EventSale, hold: &Hold, ledger: &SeatLedger) -> Check {
     must!(hold.created_at <= ledger.now.steady && hold.ended_at <= ledger.now.steady, "its start or end is in the future");
     must!(hold.is_live() == (hold.ended_at.0 == 0), "{:?}, but its end is {:?}", hold.state, hold.ended_at);
-    let ttl = if sale.terms.version == 0 { sale.terms.hold_ttl } else { HOLD_TTL_RANGE.1 };
+    let ttl = if sale.terms.version == 0 { sale.terms.hold_ttl } else { *HOLD_TTL_RANGE.end() };
     let longest = if hold.is_offer { OFFER_TTL_MAX } else { Millis(ttl.0.saturating_mul(TTLS_MAX)) };
     must!(hold.expires_at <= hold.created_at.plus(longest), "it expires after its hard limit");
     must!(hold.state != HoldState::Active || hold.expires_at > ledger.now.steady, "it is Active after its deadline");
@@ -332,7 +333,7 @@ fn check_book(sale: &EventSale) -> Check {
     let undone: u64 = book.gates.iter().map(|gate| u64::from(gate.undone)).sum();
     must!(entered + undone == counted, "{entered} entries by ticket and {undone} undone, but {counted} by gate");
     for (id, holder) in book.holders.sorted() {
-        let Some((_, _, ticket)) = sale.issued(*id) else { return Err(format!("{id} has a holder but was never issued")) };
+        let Some((_, ticket)) = sale.issued(*id) else { return Err(format!("{id} has a holder but was never issued")) };
         must!(holder.moves > 0, "{id} has a holder but was never transferred");
         must!(holder.offer.is_none() || !ticket.void, "{id} is void but still offered");
     }

@@ -43,12 +43,12 @@ pub use booking::waitlist::WaitlistView;
 pub use event::{EventSale, OrderView};
 pub use payments::refund_progress::{Incidents, RefundProgress};
 pub use payments::refund_quote::{RefundReason, RefundRefusal, RefundRequest};
-pub use payments::report::Report;
+pub use payments::report::{Report, Till};
 pub use queue::crowd::Inside;
 pub use queue::{Closing, Draw, Queue, QueueEntry, QueueState, QueueStep};
 pub use records::{Counts, Hold, Item, Lapses, UserCount};
 pub use snapshot::{ArchiveCodec, EncodedEvent};
-pub use tickets::{Conflict, DeadCode, Gate};
+pub use tickets::{Conflict, DeadCode, Gate, GateLink};
 #[cfg(debug_assertions)]
 pub(crate) use transaction::Transaction;
 #[cfg(debug_assertions)]

@@ -19,23 +19,46 @@ pub(crate) struct Schedule {
     /// Deadlines that the running command cancelled. They are removed when it ends.
     pub(crate) cancelled: Vec<Due>,
     /// Ended holds, ordered by the time of their end.
-    pub(crate) ended: VecDeque<(Steady, EventId, HoldId)>,
+    pub(crate) ended: VecDeque<EndedHold>,
     /// Attempts that wait for the provider's rate limit, oldest first.
-    pub(crate) queued: BTreeSet<(Timestamp, AttemptId, EventId, OrderId)>,
+    pub(crate) queued: BTreeSet<(Timestamp, OrderPart<AttemptId>)>,
     /// Attempts that must be captured or cancelled.
-    pub(crate) owed: BTreeSet<(AttemptId, EventId, OrderId)>,
+    pub(crate) owed: BTreeSet<OrderPart<AttemptId>>,
     /// When attempts fail, unless they are decided before.
-    pub(crate) give_ups: BTreeSet<(Steady, EventId, OrderId)>,
+    pub(crate) give_ups: BTreeSet<AttemptDeadline>,
     /// Refunds to request from the provider.
-    pub(crate) refunds: BTreeSet<(RefundId, EventId, OrderId)>,
+    pub(crate) refunds: BTreeSet<OrderPart<RefundId>>,
     /// Refunds that are pending at the provider.
-    pub(crate) pending_refunds: BTreeSet<(RefundId, EventId, OrderId)>,
+    pub(crate) pending_refunds: BTreeSet<OrderPart<RefundId>>,
     /// Orders whose buyers lack money because a refund failed.
     pub(crate) owing: BTreeSet<(EventId, OrderId)>,
     /// Orders with an undecided dispute.
     pub(crate) disputed: BTreeSet<(EventId, OrderId)>,
     /// Orders of cancelled events that still have valid tickets.
     pub(crate) backlog: BTreeSet<(EventId, OrderId)>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct EndedHold {
+    pub(crate) at: Steady,
+    pub(crate) event: EventId,
+    pub(crate) hold: HoldId,
+}
+
+/// When the last attempt of an order fails.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct AttemptDeadline {
+    pub(crate) at: Steady,
+    pub(crate) event: EventId,
+    pub(crate) order: OrderId,
+}
+
+/// An attempt or a refund, and where to find it. Sorts by its id.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct OrderPart<Id> {
+    pub(crate) id: Id,
+    pub(crate) event: EventId,
+    pub(crate) order: OrderId,
 }
 
 impl Schedule {
@@ -49,7 +72,7 @@ impl Schedule {
                 if hold.state == HoldState::Active {
                     due.push(Due { at: hold.expires_at, hold: hold.id, event });
                 } else if !hold.is_live() {
-                    ended.push((hold.ended_at, event, hold.id));
+                    ended.push(EndedHold { at: hold.ended_at, event, hold: hold.id });
                 }
             }
             for order in sale.orders.sorted().into_iter().map(|(_, order)| order) {
@@ -69,23 +92,24 @@ impl Schedule {
 
     /// The next time at which a hold expires or an attempt is given up.
     pub(crate) fn first(&self) -> Option<Steady> {
-        let give_up = self.give_ups.first().map(|due| due.0);
+        let give_up = self.give_ups.first().map(|due| due.at);
         self.deadlines.first().into_iter().chain(give_up).min()
     }
 
     /// Updates the entries of an attempt. The caller has removed its previous deadline.
     pub(crate) fn note_attempt(&mut self, event: EventId, order: OrderId, attempt: &Attempt) {
-        set(&mut self.queued, (attempt.started_at, attempt.id, event, order), attempt.state == AttemptState::Queued);
-        set(&mut self.owed, (attempt.id, event, order), attempt.is_open() && !attempt.is_live());
+        let key = OrderPart { id: attempt.id, event, order };
+        set(&mut self.queued, (attempt.started_at, key), attempt.state == AttemptState::Queued);
+        set(&mut self.owed, key, attempt.is_open() && !attempt.is_live());
         if attempt.is_live() {
-            self.give_ups.insert((attempt.deadline, event, order));
+            self.give_ups.insert(AttemptDeadline { at: attempt.deadline, event, order });
         }
     }
 
     /// Updates the entries of an order's refunds and disputes.
     pub(crate) fn note_refunds(&mut self, event: EventId, order: &Order) {
         for refund in &order.refunds {
-            let key = (refund.id, event, order.id);
+            let key = OrderPart { id: refund.id, event, order: order.id };
             set(&mut self.refunds, key, refund.is_unsent());
             set(&mut self.pending_refunds, key, refund.state == RefundState::Requested && !refund.is_unsent());
         }

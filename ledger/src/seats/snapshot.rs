@@ -25,6 +25,7 @@ use crate::ids::{EventId, PersonId, PlanHash, UserId};
 use crate::machine::Machine;
 use crate::model::orders::{Order, TicketPlace};
 use crate::model::plan::{AreaIndex, SeatIndex};
+use crate::outbox::Cursor;
 use crate::snapshot::{BLOB, FrameReader, FrameWriter, Header, REMEMBERED};
 use crate::states::{HoldState, SaleState, SeatState};
 use crate::time::Timestamp;
@@ -59,7 +60,7 @@ impl SeatLedger {
             write_event(sale, &mut writer);
         }
         self.stubs.write_snapshot(&mut writer);
-        for (target, acknowledged, _) in self.outbox.cursors() {
+        for Cursor { target, acknowledged, .. } in self.outbox.cursors() {
             writer.record(TARGET, &(target, acknowledged));
             for (_, record) in self.outbox.records(target) {
                 writer.record(DELIVERY, record);

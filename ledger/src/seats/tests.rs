@@ -24,7 +24,7 @@ use crate::model::orders::{DisputeState, RefundReport};
 use crate::model::plan::encode_plan;
 use crate::model::plan::tests::small;
 use crate::model::plan::{AreaIndex, SeatIndex, SectionIndex};
-use crate::model::tickets::{Claim, Direction, EntryTerms, Reentry, Scan, TicketAction};
+use crate::model::tickets::{Claim, Direction, Doors, EntryTerms, Reentry, Scan, TicketAction};
 use crate::money::Currency;
 use crate::outcome::{HoldInfo, Rejection, SeatOutcome};
 use crate::states::RefundState;
@@ -300,7 +300,7 @@ fn ticket_scenario() -> Vec<SeatCommand> {
     };
     let scan = |direction, named: Option<(TicketId, u32)>, offline_at| {
         let claim = named.map(|(ticket, epoch)| Claim { event, ticket, epoch });
-        let doors = (Timestamp(0), Timestamp(1_790_000_000_000_000));
+        let doors = Doors { open: Timestamp(0), close: Timestamp(1_790_000_000_000_000) };
         TicketAction::Scan(Scan {
             gate: "North 3".to_string(),
             nonce: 9,

@@ -7,7 +7,7 @@ use super::deadlines::Due;
 use super::event::EventSale;
 use super::hashes;
 use super::records::{Cell, Counts, Hold, Item, UserCount};
-use super::schedule::Schedule;
+use super::schedule::{AttemptDeadline, EndedHold, Schedule};
 use crate::command::Delivery;
 use crate::digest::Accumulator;
 use crate::ids::{AttemptId, HoldId, OrderId, UserId};
@@ -180,7 +180,7 @@ impl Transaction<'_> {
             }
         }
         if hold.ended_at.0 != 0 {
-            self.schedule.ended.push_back((hold.ended_at, event, id));
+            self.schedule.ended.push_back(EndedHold { at: hold.ended_at, event, hold: id });
         }
         let (user, state, is_offer) = (hold.user, hold.state, hold.is_offer);
         self.emit_hold(id, user, state);
@@ -259,7 +259,7 @@ impl Transaction<'_> {
         let Some(place) = order.attempt(attempt) else { return };
         let was_live = order.attempts[place].is_live();
         if was_live {
-            self.schedule.give_ups.remove(&(order.attempts[place].deadline, event, id));
+            self.schedule.give_ups.remove(&AttemptDeadline { at: order.attempts[place].deadline, event, order: id });
         }
         self.change_order(id, |order| {
             let attempt = &mut order.attempts[place];

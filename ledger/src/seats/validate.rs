@@ -16,6 +16,7 @@ use crate::ids::{EventId, HoldId, OrderId, TicketId};
 use crate::limits::{
     BLOCK_SEATS_MAX, HOLD_ITEMS_MAX, PAYMENT_CODE_BYTES_MAX, PAYMENT_METHOD_BYTES_MAX, PERSON_NAME_CHARS_MAX, PRICE_MAX, REASON_CHARS_MAX,
 };
+use crate::model::invalid_field::InvalidField;
 use crate::model::orders::order_of;
 use crate::model::plan::{AREA_CAPACITY_MAX, AreaIndex, SeatIndex};
 use crate::model::pricing::Policy;
@@ -174,7 +175,7 @@ fn check_policy(policy: &Policy, price: Option<u64>, reason: &str) -> Result<(),
     if price.is_some_and(|price| price > PRICE_MAX) {
         return Err(malformed("/price", format!("at most {PRICE_MAX} minor units")));
     }
-    policy.invalid_field(price).map_or(Ok(()), |(pointer, detail)| Err(malformed(format!("/policy{pointer}"), detail)))
+    policy.invalid_field(price).map_or(Ok(()), |InvalidField { pointer, detail }| Err(malformed(format!("/policy{pointer}"), detail)))
 }
 
 fn check_capacity(area: AreaIndex, capacity: u32, sale: Option<&EventSale>) -> Result<(), Rejection> {

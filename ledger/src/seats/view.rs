@@ -4,7 +4,7 @@ use alloc::collections::BTreeSet;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use super::schedule::Schedule;
+use super::schedule::{OrderPart, Schedule};
 use super::{EventSale, OrderView, SeatLedger};
 use crate::command::Delivery;
 use crate::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, TicketId, UserId};
@@ -65,7 +65,7 @@ impl SeatLedger {
     pub fn open_attempts(&self, pinned: usize, owed: usize) -> Vec<OpenAttempt> {
         let mut open = self.attempts_ending_by(Steady(u64::MAX), pinned);
         self.with_schedule(|schedule| {
-            open.extend(schedule.owed.iter().take(owed).filter_map(|&(attempt, event, order)| self.open_attempt(event, order, attempt)))
+            open.extend(schedule.owed.iter().take(owed).filter_map(|key| self.open_attempt(key.event, key.order, key.id)))
         });
         open
     }
@@ -74,14 +74,14 @@ impl SeatLedger {
     pub fn attempts_ending_by(&self, time: Steady, max: usize) -> Vec<OpenAttempt> {
         let last = |event, order| self.open_attempt(event, order, self.event(event)?.orders.get(&order)?.attempts.last()?.id);
         self.with_schedule(|schedule| {
-            schedule.give_ups.iter().take_while(|due| due.0 <= time).take(max).filter_map(|due| last(due.1, due.2)).collect()
+            schedule.give_ups.iter().take_while(|due| due.at <= time).take(max).filter_map(|due| last(due.event, due.order)).collect()
         })
     }
 
     /// The `max` attempts that have waited longest for the provider's rate limit.
     pub fn queued_attempts(&self, max: usize) -> Vec<OpenAttempt> {
         self.with_schedule(|schedule| {
-            schedule.queued.iter().take(max).filter_map(|&(_, attempt, event, order)| self.open_attempt(event, order, attempt)).collect()
+            schedule.queued.iter().take(max).filter_map(|(_, key)| self.open_attempt(key.event, key.order, key.id)).collect()
         })
     }
 
@@ -125,10 +125,14 @@ impl SeatLedger {
         self.with_schedule(|schedule| schedule.disputed.len())
     }
 
-    /// The numbers of an event's orders with a failed refund that is still owed, and with an undecided dispute.
-    pub fn open_incidents(&self, event: EventId) -> (usize, usize) {
-        let orders = (event, OrderId(0))..=(event, OrderId(u128::MAX));
-        self.with_schedule(|schedule| (schedule.owing.range(orders.clone()).count(), schedule.disputed.range(orders.clone()).count()))
+    /// The number of an event's orders with a failed refund that is still owed.
+    pub fn owing_count_of(&self, event: EventId) -> usize {
+        self.with_schedule(|schedule| schedule.owing.range((event, OrderId(0))..=(event, OrderId(u128::MAX))).count())
+    }
+
+    /// The number of an event's orders with an undecided dispute.
+    pub fn disputed_count_of(&self, event: EventId) -> usize {
+        self.with_schedule(|schedule| schedule.disputed.range((event, OrderId(0))..=(event, OrderId(u128::MAX))).count())
     }
 
     /// The first cancelled event with orders that still have to be refunded.
@@ -167,8 +171,8 @@ impl SeatLedger {
         }
     }
 
-    fn refunds_of(&self, refunds: &BTreeSet<(RefundId, EventId, OrderId)>, from: RefundId, max: usize) -> Vec<OpenRefund> {
-        let refunds = refunds.range((from, EventId(0), OrderId(0))..);
-        refunds.filter_map(|&(refund, event, order)| self.open_refund(event, order, refund)).take(max).collect()
+    fn refunds_of(&self, refunds: &BTreeSet<OrderPart<RefundId>>, from: RefundId, max: usize) -> Vec<OpenRefund> {
+        let refunds = refunds.range(OrderPart { id: from, event: EventId(0), order: OrderId(0) }..);
+        refunds.filter_map(|key| self.open_refund(key.event, key.order, key.id)).take(max).collect()
     }
 }

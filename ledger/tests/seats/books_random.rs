@@ -47,7 +47,7 @@ fn play(days: Vec<Vec<(u64, u64, u64)>>) -> u32 {
         }
         let sale = script.ledger.event(event()).unwrap();
         let report = sale.report(|at| at.since(START).0 / 1000 / DAY_S);
-        let tills = |day| report.by_seller.iter().filter(move |(key, _)| key.0 == day).map(|(key, takings)| (*key, *takings));
+        let tills = |day| report.by_seller.iter().filter(move |(key, _)| key.day == day).map(|(key, takings)| (*key, *takings));
         for day in 0..=today {
             let lines = (report.by_day.get(&day).copied(), tills(day).collect::<Vec<_>>());
             assert_eq!(closed.entry(day).or_insert_with(|| lines.clone()), &lines, "day {day}");

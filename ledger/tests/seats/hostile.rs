@@ -4,7 +4,7 @@ use boxoffice_ledger::command::{BlobChunk, BlockAction, Choice, PaymentCommand, 
 use boxoffice_ledger::ids::{AttemptId, EventId, HoldId, OrderId, PlanHash, RefundId, Request, RequestId, TicketId, UserId};
 use boxoffice_ledger::model::orders::Actor;
 use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex, SectionIndex};
-use boxoffice_ledger::model::tickets::{Claim, Direction, Scan, TicketAction};
+use boxoffice_ledger::model::tickets::{Claim, Direction, Doors, Scan, TicketAction};
 use boxoffice_ledger::time::{Millis, Timestamp};
 use proptest::prelude::*;
 
@@ -132,7 +132,7 @@ fn hostile_action(
             nonce: a,
             direction: if flag { Direction::In } else { Direction::Out },
             claim: flag.then_some(Claim { event, ticket, epoch: c as u32 }),
-            doors: (Timestamp(b), Timestamp(c)),
+            doors: Doors { open: Timestamp(b), close: Timestamp(c) },
             offline_at: flag.then_some(Timestamp(b)),
             by: None,
             day_began: Timestamp(a),

@@ -6,7 +6,7 @@
 //! Commands: `reprice 0 [version=N] [from=N]` (default: the current version and price), `policy 0 fixed [price=N] [reason=because]`.
 
 use boxoffice_ledger::model::plan::LevelIndex;
-use boxoffice_ledger::model::pricing::{CurvePoint, Demand, Policy, PriceCause, PriceChange, Tier};
+use boxoffice_ledger::model::pricing::{CurvePoint, Demand, Policy, PriceCause, PriceChange, PriceRange, Tier};
 use boxoffice_ledger::seats::{EventSale, PriceView};
 use boxoffice_ledger::time::Millis;
 
@@ -69,7 +69,7 @@ pub fn level(text: &str) -> LevelIndex {
 /// A level's price, its bounds, and its taken places.
 pub fn view(view: &PriceView) -> String {
     let tier = if view.policy.into_str() == "tiers" { format!(" tier={}", view.tier) } else { String::new() };
-    let (low, high) = view.bounds;
+    let PriceRange { min: low, max: high } = view.bounds;
     format!(
         "{} {} version={} bounds={low}-{high}{tier} taken={} free={}",
         view.policy.into_str(),

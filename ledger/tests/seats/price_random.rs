@@ -154,7 +154,7 @@ impl Run {
         for (level, trail) in (0_u16..).zip(&self.trails) {
             let view = sale.price_view(LevelIndex(level)).unwrap();
             prop_assert_eq!((view.version, view.price, &view.policy), (trail.version, trail.price, &trail.policy));
-            prop_assert!(view.bounds.0 <= view.price && view.price <= view.bounds.1, "{:?}", view);
+            prop_assert!(view.bounds.min <= view.price && view.price <= view.bounds.max, "{:?}", view);
         }
         Ok(())
     }

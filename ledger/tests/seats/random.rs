@@ -8,7 +8,7 @@ use boxoffice_ledger::model::change::Change;
 use boxoffice_ledger::model::orders::Actor;
 use boxoffice_ledger::model::orders::{DisputeState, RefundReport};
 use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex, SectionIndex};
-use boxoffice_ledger::model::tickets::{Claim, Direction, EntryTerms, Reentry, Scan, TicketAction, TicketOutcome, TicketState};
+use boxoffice_ledger::model::tickets::{Claim, Direction, Doors, EntryTerms, Reentry, Scan, TicketAction, TicketOutcome, TicketState};
 use boxoffice_ledger::outcome::{Reply, SeatOutcome};
 use boxoffice_ledger::seats::SeatLedger;
 use boxoffice_ledger::states::RefundState;
@@ -125,7 +125,7 @@ fn of_ticket(kind: u8, ticket: TicketId, user: UserId, seat: u32, flag: bool) ->
             nonce: u64::from(seat) % 4,
             direction: if kind == 35 { Direction::Out } else { Direction::In },
             claim: (seat != 1).then_some(Claim { event: event(), ticket, epoch: 1 + seat % 3 }),
-            doors: (house::START, house::START.plus(Millis::from_secs(100_000))),
+            doors: Doors { open: house::START, close: house::START.plus(Millis::from_secs(100_000)) },
             offline_at: seat.is_multiple_of(5).then_some(house::START.plus(Millis::from_secs(u64::from(seat)))),
             by: None,
             day_began: house::START.plus(Millis::from_secs(u64::from(seat) * 1000)),

@@ -4,7 +4,7 @@ use boxoffice_ledger::command::Delivery;
 use boxoffice_ledger::ids::{AttemptId, HoldId, OrderId, RefundId, TicketId, UserId};
 use boxoffice_ledger::model::change::{Change, TicketChange};
 use boxoffice_ledger::model::orders::{OpenAttempt, OpenRefund, Order, order_of};
-use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex};
+use boxoffice_ledger::model::plan::{AreaIndex, LocatedSeat, SeatIndex};
 use boxoffice_ledger::model::queue::QueueSession;
 use boxoffice_ledger::model::tickets::TicketOutcome;
 use boxoffice_ledger::outcome::{HoldInfo, Rejection, Reply, SeatOutcome};
@@ -39,7 +39,7 @@ pub fn user_name(user: UserId) -> String {
 
 /// `A3` in the first section, `T:A3` in another.
 pub fn seat_name(sale: &EventSale, seat: SeatIndex) -> String {
-    let Some((section, row, seat)) = sale.plan_index().parts(seat) else { return format!("#{}", seat.0) };
+    let Some(LocatedSeat { section, row, seat }) = sale.plan_index().parts(seat) else { return format!("#{}", seat.0) };
     let first = sale.plan().sections[0].name == section.name;
     let section = if first { String::new() } else { format!("{}:", section.name) };
     format!("{section}{}{}", row.name, seat.name)

@@ -28,7 +28,7 @@ use boxoffice_ledger::model::orders::Actor;
 use boxoffice_ledger::model::origin::Origin;
 use boxoffice_ledger::model::plan::{AreaIndex, SeatIndex, SectionIndex};
 use boxoffice_ledger::model::promos::PromoAction;
-use boxoffice_ledger::model::tickets::{Claim, Direction, Scan, TicketAction};
+use boxoffice_ledger::model::tickets::{Claim, Direction, Doors, Scan, TicketAction};
 use boxoffice_ledger::outcome::SeatOutcome;
 use boxoffice_ledger::seats::{EventSale, SeatLedger};
 use boxoffice_ledger::time::{Millis, Timestamp};
@@ -399,7 +399,7 @@ fn scan(words: &Words<'_>, next_key: u128) -> Scan {
             ticket: ticket_id(words.plain[2]),
             epoch: words.number("epoch").unwrap_or(1) as u32,
         }),
-        doors: (moment(open), moment(close)),
+        doors: Doors { open: moment(open), close: moment(close) },
         offline_at: words.get("offline").map(moment),
         by: words.number("by").map(user_id),
         day_began: words.get("day").map_or(Timestamp(0), moment),

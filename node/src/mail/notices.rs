@@ -152,8 +152,8 @@ fn details(texts: &Texts, view: &EventView) -> String {
     let dated = |id: &str, at: Timestamp| texts.format(id, &args!(at = date(texts, view, at)));
     let lines = [
         (!with.is_empty()).then(|| texts.format("performers", &args!(names = with.join(", ")))),
-        Some(dated("doors-open", event.doors().0)),
-        entry.doors_after.map(|_| dated("doors-close", event.doors().1)),
+        Some(dated("doors-open", event.doors().open)),
+        entry.doors_after.map(|_| dated("doors-close", event.doors().close)),
         event.ends_at().map(|end| dated("ends", end)),
         event.min_age.map(|age| texts.format("min-age", &args!(age))),
         Some(texts.format("entry", &args!(admits, transfer))),

@@ -10,7 +10,7 @@
 //! from a seat.
 
 use boxoffice_ledger::ids::{EventId, TicketId};
-use boxoffice_ledger::model::tickets::TicketRecord;
+use boxoffice_ledger::model::tickets::{Doors, TicketRecord};
 use boxoffice_ledger::time::Timestamp;
 
 /// Length of the signed part, in bytes.
@@ -38,13 +38,20 @@ pub struct Pass {
 
 impl Pass {
     /// The pass of a ticket.
-    pub fn of(ticket: &TicketRecord, doors: (Timestamp, Timestamp)) -> Self {
+    pub fn of(ticket: &TicketRecord, doors: Doors) -> Self {
         let place = match (ticket.seat, ticket.area) {
             (Some(seat), _) => seat.0,
             (None, area) => IN_AREA | area.map_or(0, |area| area.0.into()),
         };
         let whole = |at: Timestamp| Timestamp(seconds(at) as u64 * 1_000_000);
-        Self { event: ticket.event, ticket: ticket.id, epoch: ticket.epoch, place, not_before: whole(doors.0), not_after: whole(doors.1) }
+        Self {
+            event: ticket.event,
+            ticket: ticket.id,
+            epoch: ticket.epoch,
+            place,
+            not_before: whole(doors.open),
+            not_after: whole(doors.close),
+        }
     }
 
     /// Encodes the pass. `key` is the id of the key that will sign it.

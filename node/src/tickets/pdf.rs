@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 use std::io::Write as _;
 
+use boxoffice_ledger::model::tickets::Doors;
 use boxoffice_ledger::money::Money;
 use flate2::Compression;
 use flate2::write::ZlibEncoder;
@@ -186,7 +187,7 @@ pub(super) fn details(printed: &Printed<'_>) -> Vec<String> {
     let Printed { texts, ticket, event, .. } = *printed;
     let mut lines = Vec::new();
     if !event.is_undated {
-        let (open, close) = event.doors();
+        let Doors { open, close } = event.doors();
         lines.push(texts.format("doors-open", &args!(at = printed.moment(open))));
         lines.push(texts.format("doors-close", &args!(at = printed.moment(close))));
     }

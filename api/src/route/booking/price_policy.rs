@@ -3,6 +3,7 @@
 use axum::extract::State;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::limits::{PRICE_MAX, REASON_CHARS_MAX};
+use boxoffice_ledger::model::invalid_field::InvalidField;
 use boxoffice_ledger::model::plan::LevelIndex;
 use boxoffice_ledger::model::pricing::{
     BPS, CURVE_POINTS_MAX, CurvePoint, Demand, GAIN_MAX, Policy, SalePoint, Simulation, TIERS_MAX, Tier, simulate,
@@ -81,7 +82,7 @@ async fn change(
     let level = level(&body.level, prices.levels.iter().map(|(name, _)| name))?;
     let current = prices.levels.get(usize::from(level.0)).map(|(_, view)| view.policy.clone());
     let policy = policy.or(current).unwrap_or_default();
-    if let Some((_, detail)) = policy.invalid_field(body.price) {
+    if let Some(InvalidField { detail, .. }) = policy.invalid_field(body.price) {
         return Err(HttpProblem::field("/price", "conflict", format!("does not fit the level's policy ({detail}): send a policy, too")));
     }
     let done = app.backend.set_price_policy(write, event, PolicyChange { level, policy, price: body.price, reason }).await?;
@@ -257,7 +258,7 @@ impl PricePolicyBody {
             check.add_problem(format!("{pointer}/tiers"), "conflict", "is allowed only for the type tiers");
         } else if demand && policy.into_str() != "demand" {
             check.add_problem(pointer, "conflict", "curve, bounds and steps are allowed only for the type demand");
-        } else if let Some((below, detail)) = policy.invalid_field(price) {
+        } else if let Some(InvalidField { pointer: below, detail }) = policy.invalid_field(price) {
             check.add_problem(format!("{pointer}{below}"), "invalid", detail);
         }
         policy

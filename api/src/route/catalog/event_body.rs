@@ -12,6 +12,7 @@ use boxoffice_ledger::limits::{
     ANNOUNCEMENT_CHARS_MAX, DESCRIPTION_CHARS_MAX, EMAIL_BYTES_MAX, EVENT_DURATION_MAX, IMAGES_MAX, LABEL_CHARS_MAX, MIN_AGE_MAX,
     NAME_CHARS_MAX, PERFORMERS_MAX, PRICE_MAX,
 };
+use boxoffice_ledger::model::invalid_field::InvalidField;
 use boxoffice_ledger::model::orders::TaxRate;
 use boxoffice_ledger::model::plan::Plan;
 use boxoffice_ledger::model::pricing::invalid_policies_field;
@@ -287,7 +288,7 @@ impl EventBody {
                 (None, Some(_)) => check.add_problem("/sales_end_at", "too_early", "the sale would end before it opens"),
                 (None, None) => check.add_problem("/starts_at", "too_early", "the sale would end before it opens"),
             }
-        } else if end > event.doors().1 {
+        } else if end > event.doors().close {
             check.add_problem("/sales_end_at", "too_late", "must not be after the doors close: see entry.doors_after_s");
         }
     }
@@ -316,7 +317,7 @@ impl EventBody {
         }
         if let Some(bodies) = &self.pricing {
             terms.pricing = policies(check, bodies, &terms.prices);
-        } else if let Some((pointer, detail)) = invalid_policies_field(&terms.pricing, &terms.prices) {
+        } else if let Some(InvalidField { pointer, detail }) = invalid_policies_field(&terms.pricing, &terms.prices) {
             check.add_problem(format!("/pricing{pointer}"), "invalid", detail);
         }
     }

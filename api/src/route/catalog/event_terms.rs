@@ -2,7 +2,7 @@
 
 use boxoffice_ledger::command::{Event, RefundWho, SaleTerms};
 use boxoffice_ledger::model::ticket_types::{TicketType, TypeNumber, TypePrice};
-use boxoffice_ledger::model::tickets::Reentry;
+use boxoffice_ledger::model::tickets::{Doors, Reentry};
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -27,7 +27,8 @@ pub struct EntryTermsOut {
 
 impl EntryTermsOut {
     pub fn new(event: &Event) -> Self {
-        let (terms, (open, close)) = (&event.terms.entry, event.doors());
+        let terms = &event.terms.entry;
+        let Doors { open, close } = event.doors();
         let (reentry, times) = match terms.reentry {
             Reentry::None => ("none", None),
             Reentry::OutThenIn => ("out_then_in", None),

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use axum::extract::State;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::model::orders::Takings;
+use boxoffice_ledger::seats::Till;
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -36,8 +37,8 @@ async fn show(
     let read = app.backend.report(cx, caller, event).await?;
     let (view, report) = &read.value;
     let (terms, layout) = (&view.event.terms, app.price_lists.layout(&*app.backend, cx, view.event.plan).await?);
-    let people = app.backend.people(cx, report.by_seller.keys().map(|(_, seller, _)| *seller).collect()).await?;
-    let by_seller = report.by_seller.iter().map(|(&(day, seller, tender), &takings)| SellerLine {
+    let people = app.backend.people(cx, report.by_seller.keys().map(|till| till.seller).collect()).await?;
+    let by_seller = report.by_seller.iter().map(|(&Till { day, seller, tender }, &takings)| SellerLine {
         day: day.to_string(),
         seller: PersonOut::new(seller, &people),
         payment: payment_name(Some(tender)),

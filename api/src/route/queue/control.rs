@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use axum::extract::State;
 use boxoffice_ledger::ids::EventId;
 use boxoffice_ledger::limits::{QUEUE_SESSION_RANGE, QUEUE_SPREAD_MAX, REASON_CHARS_MAX};
+use boxoffice_ledger::model::invalid_field::InvalidField;
 use boxoffice_ledger::model::merkle::Hash;
 use boxoffice_ledger::model::queue::{Identity, QueueAction, QueueTerms, drand};
 use boxoffice_ledger::time::{Millis, Timestamp};
@@ -189,7 +190,7 @@ fn terms(body: &QueueBody, now: Timestamp) -> HttpResult<QueueTerms> {
     check.range("/active_max", body.active_max.into(), 1, u32::MAX.into());
     check.range("/rate_max", body.rate_max.into(), 1, u32::MAX.into());
     let (session_s, spread_s) = (body.session_s.unwrap_or(SESSION_S), body.spread_s.unwrap_or(SPREAD_S));
-    let (shortest, longest) = QUEUE_SESSION_RANGE;
+    let (shortest, longest) = QUEUE_SESSION_RANGE.into_inner();
     check.range("/session_s", session_s, shortest.0 / 1000, longest.0 / 1000);
     check.range("/spread_s", spread_s, 0, QUEUE_SPREAD_MAX.0 / 1000);
     let beacon = body.beacon.clone();
@@ -200,7 +201,7 @@ fn terms(body: &QueueBody, now: Timestamp) -> HttpResult<QueueTerms> {
     let (session, spread) = (Millis::from_secs(session_s), Millis::from_secs(spread_s));
     let (active_max, rate_max, identities) = (body.active_max, body.rate_max, identities.into_iter().collect());
     let terms = QueueTerms { closes_at, identities, opened_before, active_max, rate_max, session, spread, beacon };
-    terms.invalid_field().map_or(Ok(terms), |(pointer, detail)| Err(HttpProblem::field(pointer, "conflict", detail)))
+    terms.invalid_field().map_or(Ok(terms), |InvalidField { pointer, detail }| Err(HttpProblem::field(pointer, "conflict", detail)))
 }
 
 async fn control(
@@ -274,7 +275,7 @@ struct QueueBody {
     #[schemars(range(min = 1))]
     rate_max: u32,
     /// How long a person can hold seats after entering. The default is 10 minutes.
-    #[schemars(range(min = QUEUE_SESSION_RANGE.0.0 / 1000, max = QUEUE_SESSION_RANGE.1.0 / 1000))]
+    #[schemars(range(min = QUEUE_SESSION_RANGE.start().0 / 1000, max = QUEUE_SESSION_RANGE.end().0 / 1000))]
     session_s: Option<u64>,
     /// The time after the opening within which all pages ask for their turn once. The default is 30 seconds.
     #[schemars(range(max = QUEUE_SPREAD_MAX.0 / 1000))]

@@ -10,6 +10,7 @@ use axum::extract::State;
 use axum::http::{HeaderMap, header};
 use boxoffice_ledger::ids::{EventId, PersonId};
 use boxoffice_ledger::model::merkle::Hash;
+use boxoffice_ledger::model::pricing::PriceRange;
 use boxoffice_ledger::seats::QueueState;
 use boxoffice_ledger::time::Timestamp;
 use schemars::JsonSchema;
@@ -167,7 +168,7 @@ struct RangeOut {
 
 impl QueueOut {
     pub fn new(event: EventId, queue: &QueueView) -> Self {
-        let (min, max) = queue.prices;
+        let PriceRange { min, max } = queue.prices;
         Self {
             object: "queue",
             event: Text(event),

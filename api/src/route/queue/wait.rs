@@ -13,6 +13,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use boxoffice_ledger::ids::{EventId, PersonId};
 use boxoffice_ledger::model::merkle::sha256;
+use boxoffice_ledger::model::pricing::PriceRange;
 use boxoffice_ledger::model::queue::{Positions, late_position, people_before};
 use boxoffice_ledger::seats::QueueState;
 use serde::Deserialize;
@@ -399,7 +400,7 @@ mod tests {
             beacon_late: false,
             per_minute: 1800,
             free: 94_000,
-            prices: (4_500, 18_900),
+            prices: PriceRange { min: 4_500, max: 18_900 },
             currency: Currency::parse("EUR").unwrap(),
             round: None,
             incarnation: 0,

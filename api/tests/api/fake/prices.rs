@@ -2,7 +2,7 @@
 
 use boxoffice_api::backend::{PolicyChange, PriceHistory, PricePosition, PricesView, Pricing};
 use boxoffice_ledger::model::plan::LevelIndex;
-use boxoffice_ledger::model::pricing::{CurvePoint, Demand, Inputs, Policy, PriceCause, PriceChange, Trail};
+use boxoffice_ledger::model::pricing::{CurvePoint, Demand, Inputs, Policy, PriceCause, PriceChange, PriceRange, Trail};
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::seats::PriceView;
 use boxoffice_ledger::time::{Millis, Timestamp};
@@ -82,7 +82,7 @@ impl Pricing for Fake {
     async fn set_price_policy(&self, _: WriteContext, event: EventId, change: PolicyChange) -> BackendResult<Written<PricesView>> {
         self.enter(&format!("set_price_policy {change:?}"))?;
         self.known(event)?;
-        let (low, high) = change.policy.bounds(12_500);
+        let PriceRange { min: low, max: high } = change.policy.bounds(12_500);
         if low < 10_000 || high > 15_000 {
             let detail = "the price must stay between 10000 and 15000, as announced before the sale".into();
             return Err(Failure::Rejected(Rejection::Frozen { pointer: "/policy".into(), detail }, self.revision()));

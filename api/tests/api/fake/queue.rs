@@ -1,6 +1,7 @@
 //! The fake's queue: one person waits, and it is the turn of everyone whose id is even.
 
 use boxoffice_ledger::model::merkle::{Hash, sha256};
+use boxoffice_ledger::model::pricing::PriceRange;
 use boxoffice_ledger::model::queue::drand::Signature;
 use boxoffice_ledger::model::queue::{CloseCause, CloseTime, Identity, QueueAction, QueueReason, QueueSession, QueueTerms};
 use boxoffice_ledger::outcome::Rejection;
@@ -81,7 +82,7 @@ impl Queues for Fake {
                 beacon_late: false,
                 per_minute: 5,
                 free: 41,
-                prices: (9_900, 12_500),
+                prices: PriceRange { min: 9_900, max: 12_500 },
                 currency: euro(),
                 round: Some(ROUND),
                 incarnation,

@@ -55,7 +55,7 @@ fn denied_requests_do_not_displace_other_entries() {
         ledger.apply(Timestamp(501 + number), &denied(2), &mut vec![]);
     }
     assert_eq!(ledger.audit().get(crate::audit::Trail::Done).range(), before);
-    assert_eq!(ledger.audit().get(audit::Trail::Denied).range(), (2, audit::ENTRIES_MAX as u64 + 2));
+    assert_eq!(ledger.audit().get(audit::Trail::Denied).range(), 2..audit::ENTRIES_MAX as u64 + 2);
     let last = ledger.audit().get(audit::Trail::Denied).entry(100).unwrap();
     assert_eq!((last.action, &*last.object, &*last.detail), (AuditAction::RequestDenied, "POST /event", "2 times"));
     assert_eq!(ledger.check_invariants(), Ok(()));

@@ -43,7 +43,7 @@ fn changes_by_staff_are_in_the_audit_trail_once() {
     assert!(words.contains(&"created".to_string()) && words.contains(&"changed".to_string()), "{words:?}");
     assert_eq!(ledger.check_invariants(), Ok(()));
     check_round_trips("audited", &[asked(commands()[4].clone())], &[], &ledger);
-    assert_eq!(full().audit().get(crate::audit::Trail::Done).range(), (0, 0), "the system's own steps are not noted");
+    assert_eq!(full().audit().get(crate::audit::Trail::Done).range(), 0..0, "the system's own steps are not noted");
 }
 
 #[test]

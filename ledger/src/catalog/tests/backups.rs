@@ -100,8 +100,8 @@ fn a_backup_request_is_in_the_audit_trail_once() {
     let mut ledger = CatalogLedger::default();
     apply(&mut ledger, &audited::asked(ask(1, 10)));
     apply(&mut ledger, &audited::asked(ask(1, 10)));
-    let (first, end) = ledger.audit().get(crate::audit::Trail::Done).range();
-    let noted: Vec<String> = (first..end)
+    let numbers = ledger.audit().get(crate::audit::Trail::Done).range();
+    let noted: Vec<String> = numbers
         .filter_map(|number| ledger.audit().get(crate::audit::Trail::Done).entry(number))
         .map(|entry| entry.object.clone())
         .collect();

@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::command::RefundPolicy;
-use crate::model::tickets::Reentry;
+use crate::model::tickets::{Doors, Reentry};
 
 fn hours(count: u64) -> Millis {
     Millis::from_mins(count * 60)
@@ -21,14 +21,14 @@ fn published() -> Event {
 #[test]
 fn doors_stay_open_until_the_event_ends_unless_the_terms_close_them() {
     let mut event = published();
-    assert_eq!(event.doors(), (hour(94), hour(112)));
+    assert_eq!(event.doors(), Doors { open: hour(94), close: hour(112) });
     event.set_duration(Some(hours(2)));
-    assert_eq!((event.doors().1, event.terms.entry.reentry), (hour(112), Reentry::None));
+    assert_eq!((event.doors().close, event.terms.entry.reentry), (hour(112), Reentry::None));
     event.set_duration(Some(hours(72)));
-    assert_eq!((event.doors().1, event.terms.entry.reentry), (hour(172), Reentry::Daily));
+    assert_eq!((event.doors().close, event.terms.entry.reentry), (hour(172), Reentry::Daily));
     (event.terms.entry.doors_after, event.terms.entry.reentry) = (Some(hours(1)), Reentry::None);
     event.set_duration(Some(hours(96)));
-    assert_eq!((event.doors().1, event.terms.entry.reentry), (hour(101), Reentry::None), "the organiser's choices stay");
+    assert_eq!((event.doors().close, event.terms.entry.reentry), (hour(101), Reentry::None), "the organiser's choices stay");
 }
 
 #[test]
@@ -57,7 +57,7 @@ fn the_ends_of_the_sale_and_of_transfers_move_with_the_start() {
 fn no_deadline_passes_while_an_event_has_no_date() {
     let policy = RefundPolicy { who: RefundWho::Buyer, before_start: Some(hours(24)), ..RefundPolicy::default() };
     let mut event = Event { is_undated: true, sales_end: Some(hour(99)), ..published() };
-    let times = [event.sales_end(), event.over_at(), event.doors().0, event.refunds_until(&policy).unwrap()];
+    let times = [event.sales_end(), event.over_at(), event.doors().open, event.refunds_until(&policy).unwrap()];
     assert!(times.iter().all(|time| *time > hour(1000 * 365 * 24)), "{times:?}");
     assert_eq!(Event { status: EventStatus::Cancelled, ..event.clone() }.over_at(), hour(100));
     event.move_start(hour(200));
@@ -68,7 +68,7 @@ fn no_deadline_passes_while_an_event_has_no_date() {
 fn scans_count_after_a_delay_but_not_after_a_postponement() {
     for (start, is_postponed, opened) in [(90, false, 84), (106, false, 94), (107, true, 101)] {
         let event = Event { starts_at: hour(start), ..published() };
-        assert_eq!((event.is_postponed_from(hour(100)), event.doors_before_delay().0), (is_postponed, hour(opened)));
+        assert_eq!((event.is_postponed_from(hour(100)), event.doors_before_delay().open), (is_postponed, hour(opened)));
     }
     assert!(Event { is_undated: true, ..published() }.is_postponed_from(hour(100)));
 }

@@ -23,6 +23,21 @@ pub struct SeatPlace {
     pub seat: u32,
 }
 
+/// A seat with its section and row.
+#[derive(Clone, Copy, Debug)]
+pub struct LocatedSeat<'a> {
+    pub section: &'a Section,
+    pub row: &'a Row,
+    pub seat: &'a Seat,
+}
+
+impl LocatedSeat<'_> {
+    /// The seat's label, `SECTION-ROW-SEAT`.
+    pub fn label(&self) -> String {
+        label_of(self.section, self.row, self.seat)
+    }
+}
+
 /// A plan with its lookup tables. Rows are numbered through the whole plan. The seats of a row are contiguous, and so are the rows of a
 /// section.
 #[derive(Clone, Debug)]
@@ -96,20 +111,20 @@ impl PlanIndex {
     }
 
     pub fn seat(&self, seat: SeatIndex) -> Option<&Seat> {
-        self.parts(seat).map(|(_, _, seat)| seat)
+        self.parts(seat).map(|parts| parts.seat)
     }
 
     /// A seat with its section and row.
-    pub fn parts(&self, seat: SeatIndex) -> Option<(&Section, &Row, &Seat)> {
+    pub fn parts(&self, seat: SeatIndex) -> Option<LocatedSeat<'_>> {
         let place = self.place(seat)?;
         let section = self.plan.sections.get(usize::from(place.section.0))?;
         let row = section.rows.get(place.row_in_section as usize)?;
-        Some((section, row, row.seats.get(place.seat as usize)?))
+        Some(LocatedSeat { section, row, seat: row.seats.get(place.seat as usize)? })
     }
 
     /// The label of a seat for display and in the API: `SECTION-ROW-SEAT`.
     pub fn label(&self, seat: SeatIndex) -> Option<String> {
-        self.parts(seat).map(|(section, row, seat)| label_of(section, row, seat))
+        self.parts(seat).map(|parts| parts.label())
     }
 
     /// The seat with this label.

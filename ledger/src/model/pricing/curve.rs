@@ -1,9 +1,9 @@
 //! Curves of the share that should be sold at each time: linear between their points, constant before the first and after the last.
 
 use alloc::format;
-use alloc::string::String;
 
 use super::{BPS, CURVE_POINTS_MAX, PPM};
+use crate::model::invalid_field::InvalidField;
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
 
@@ -35,20 +35,20 @@ pub(super) fn at(curve: &[CurvePoint], at: Timestamp) -> u64 {
 }
 
 /// The first invalid field of a curve, as a JSON pointer relative to the curve, and a description.
-pub(super) fn invalid_field(curve: &[CurvePoint]) -> Option<(String, String)> {
+pub(super) fn invalid_field(curve: &[CurvePoint]) -> Option<InvalidField> {
     if curve.is_empty() || curve.len() > CURVE_POINTS_MAX {
-        return Some((String::new(), format!("1 to {CURVE_POINTS_MAX} points are allowed")));
+        return Some(InvalidField::new("", format!("1 to {CURVE_POINTS_MAX} points are allowed")));
     }
     for (number, point) in curve.iter().enumerate() {
         if point.sold_bps > BPS {
-            return Some((format!("/{number}/sold_bps"), format!("at most {BPS} basis points")));
+            return Some(InvalidField::new(format!("/{number}/sold_bps"), format!("at most {BPS} basis points")));
         }
         let Some(before) = number.checked_sub(1).and_then(|place| curve.get(place)) else { continue };
         if before.at >= point.at {
-            return Some((format!("/{number}/at"), String::from("must be later than the previous point")));
+            return Some(InvalidField::new(format!("/{number}/at"), "must be later than the previous point"));
         }
         if before.sold_bps > point.sold_bps {
-            return Some((format!("/{number}/sold_bps"), String::from("must not be less than at the previous point")));
+            return Some(InvalidField::new(format!("/{number}/sold_bps"), "must not be less than at the previous point"));
         }
     }
     None

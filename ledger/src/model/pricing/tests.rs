@@ -84,7 +84,7 @@ fn tiers_are_taken_in_order() {
 
 #[test]
 fn faults_have_a_pointer() {
-    let pointer = |policy: Policy| policy.invalid_field(Some(5000)).map(|(pointer, _)| pointer);
+    let pointer = |policy: Policy| policy.invalid_field(Some(5000)).map(|field| field.pointer);
     let of = |change: fn(&mut Demand)| {
         let mut demand = demand();
         change(&mut demand);
@@ -115,7 +115,7 @@ fn faults_have_a_pointer() {
     assert_eq!(tiers(&[(5, 5000), (5, 6000)]), "/tiers/1/places");
     assert_eq!(tiers(&[(0, 5000), (0, 6000)]), "/tiers/0/places");
     assert_eq!(tiers(&[(5, 5000), (0, u64::MAX)]), "/tiers/1/price");
-    let many = |policies: &[Policy]| invalid_policies_field(policies, &[5000, 1]).map(|(pointer, _)| pointer);
+    let many = |policies: &[Policy]| invalid_policies_field(policies, &[5000, 1]).map(|field| field.pointer);
     assert_eq!(many(&[]), None);
     assert_eq!(many(&[Policy::Fixed]), Some(String::new()));
     assert_eq!(many(&[Policy::Fixed, Policy::Demand(demand())]), Some(String::from("/1/floor")));

@@ -3,7 +3,7 @@
 use alloc::format;
 use alloc::string::String;
 
-use super::{Inputs, Policy};
+use super::{Inputs, Policy, PriceRange};
 use crate::time::Timestamp;
 use minicbor::{CborLen, Decode, Encode};
 use strum::{IntoStaticStr, VariantNames};
@@ -106,15 +106,15 @@ impl Trail {
         if to != change.to {
             return Err(format!("version {version} has the price {}, but its inputs result in {to}", change.to));
         }
-        if change.to < bounds.0 || change.to > bounds.1 {
-            return Err(format!("version {version} has the price {}, outside its bounds of {} to {}", change.to, bounds.0, bounds.1));
+        if change.to < bounds.min || change.to > bounds.max {
+            return Err(format!("version {version} has the price {}, outside its bounds of {} to {}", change.to, bounds.min, bounds.max));
         }
         self.apply_unchecked(change);
         Ok(())
     }
 
     /// Calculates the price after a change, and its bounds.
-    fn expected_price(&self, change: &PriceChange) -> Result<(u64, (u64, u64)), String> {
+    fn expected_price(&self, change: &PriceChange) -> Result<(u64, PriceRange), String> {
         let policy = &self.policy;
         let to = match (&change.cause, policy) {
             (PriceCause::Demand(inputs), Policy::Demand(demand)) => {

@@ -167,7 +167,7 @@ impl SeatLedger {
         self.digest.remove(digest.0);
         // A settled event has nothing else on the schedule.
         if let Some(schedule) = &mut self.schedule {
-            schedule.ended.retain(|ended| ended.1 != event);
+            schedule.ended.retain(|ended| ended.event != event);
         }
         changes.push(Change::Archive { event });
         Ok(())

@@ -14,7 +14,7 @@ use crate::digest::{Accumulator, RecordHasher};
 use crate::ids::{EventId, UserId};
 use crate::model::orders::TicketPlace;
 use crate::model::plan::LevelIndex;
-use crate::model::pricing::{CHANGES_MAX, HELD_WEIGHT, Inputs, Policy, PriceChange, TIER_REOPEN_DELAY, Trail};
+use crate::model::pricing::{CHANGES_MAX, HELD_WEIGHT, Inputs, Policy, PriceChange, PriceRange, TIER_REOPEN_DELAY, Trail};
 use crate::seats::event::EventSale;
 use crate::seats::records::Item;
 use crate::states::SeatState;
@@ -43,7 +43,7 @@ pub(crate) struct LevelPrice {
     pub(crate) now: Trail,
     /// The lowest and highest price possible, in minor units. Only corrections by staff change them.
     #[n(1)]
-    pub(crate) bounds: (u64, u64),
+    pub(crate) bounds: PriceRange,
     /// Index of the current tier.
     #[n(2)]
     pub(crate) tier: u16,
@@ -85,7 +85,7 @@ pub struct PriceView {
     /// Starts at 0. Each change raises it.
     pub version: u32,
     /// The lowest and highest price possible, in minor units.
-    pub bounds: (u64, u64),
+    pub bounds: PriceRange,
     pub policy: Policy,
     /// Index of the current tier.
     pub tier: u16,

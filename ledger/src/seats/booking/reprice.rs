@@ -10,7 +10,7 @@ use super::prices::{LevelPrice, Use, hash_change, hash_level};
 use crate::ids::HoldId;
 use crate::model::change::Change;
 use crate::model::plan::LevelIndex;
-use crate::model::pricing::{Policy, PriceCause, PriceChange};
+use crate::model::pricing::{Policy, PriceCause, PriceChange, PriceRange};
 use crate::money::Money;
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::seats::payments::pay::wrong;
@@ -105,15 +105,15 @@ impl Transaction<'_> {
             return Err(Rejection::InvalidSaleTransition { state: SaleState::Cancelled });
         }
         let (price, taken) = (policy.opening_price(corrected.unwrap_or(view.price), view.taken), view.taken);
-        let (floor, ceiling) = policy.bounds(price);
+        let PriceRange { min: floor, max: ceiling } = policy.bounds(price);
         let is_bound = taken > 0 && self.sale.check_open(self.now.clock).is_ok();
-        if is_bound && ceiling > view.bounds.1 {
-            let highest = Money { amount: view.bounds.1, currency: self.sale.terms.currency };
+        if is_bound && ceiling > view.bounds.max {
+            let highest = Money { amount: view.bounds.max, currency: self.sale.terms.currency };
             let detail = format!("buyers were told that the price is at most {highest}: pause the sale to raise it");
             return Err(Rejection::Frozen { pointer: if corrected.is_some() { "/price" } else { "/policy" }.into(), detail });
         }
         // A narrower policy keeps the announced bounds, so that staff can return to a wider one.
-        let keeps_bounds = is_bound && floor >= view.bounds.0 && corrected.is_none();
+        let keeps_bounds = is_bound && floor >= view.bounds.min && corrected.is_none();
         self.open_prices();
         let tier = policy.tier(taken);
         let cause = PriceCause::Policy { policy: policy.clone(), taken, reason: reason.to_string(), price: corrected };
@@ -123,7 +123,7 @@ impl Transaction<'_> {
             level.stepped_at = at;
             level.sold_then = sold;
             if !keeps_bounds {
-                level.bounds = (floor, ceiling);
+                level.bounds = PriceRange { min: floor, max: ceiling };
             }
         });
         Ok(SeatOutcome::Done)

@@ -72,16 +72,24 @@ fn check_conditions(terms: &SaleTerms, quotes: &[TicketQuote]) -> Result<(), Rej
             return Err(Rejection::TypeRefused { reason: TypeReason::TooMany, name: chosen.name.clone() });
         }
     }
-    let tickets = quotes.iter().map(|quote| (quote.ticket_type, quote.price, quote.full_price));
+    let tickets =
+        quotes.iter().map(|quote| TypedPrice { ticket_type: quote.ticket_type, price: quote.price, full_price: quote.full_price });
     let Some(alone) = unaccompanied(terms, tickets) else { return Ok(()) };
     Err(Rejection::TypeRefused { reason: TypeReason::Unaccompanied, name: alone.name.clone() })
 }
 
-/// A type that needs company, if these tickets have none for it. A ticket is its type, its price and its full price. One that is free by
-/// its type is no company, and a cheap place is none for an expensive seat: the reduction is at most the company's full price.
-pub(crate) fn unaccompanied(terms: &SaleTerms, tickets: impl Iterator<Item = (Option<TypeNumber>, u64, u64)>) -> Option<&TicketType> {
+/// The price of a ticket, with its type and without it.
+pub(crate) struct TypedPrice {
+    pub(crate) ticket_type: Option<TypeNumber>,
+    pub(crate) price: u64,
+    pub(crate) full_price: u64,
+}
+
+/// A type that needs company, if these tickets have none for it. A ticket that is free by its type is no company, and a cheap place is none
+/// for an expensive seat: the reduction is at most the company's full price.
+pub(crate) fn unaccompanied(terms: &SaleTerms, tickets: impl Iterator<Item = TypedPrice>) -> Option<&TicketType> {
     let (mut company, mut accompanied) = (None, Vec::new());
-    for (number, price, full_price) in tickets {
+    for TypedPrice { ticket_type: number, price, full_price } in tickets {
         match number.and_then(|number| terms.ticket_type(number)) {
             Some(chosen) if chosen.is_accompanied => accompanied.push((chosen, full_price.saturating_sub(price))),
             Some(_) if price == 0 && full_price > 0 => (),

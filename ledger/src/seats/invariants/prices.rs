@@ -3,7 +3,7 @@
 use alloc::format;
 
 use super::Check;
-use crate::model::pricing::{CHANGES_MAX, Policy};
+use crate::model::pricing::{CHANGES_MAX, Policy, PriceRange};
 use crate::seats::booking::prices::{LevelPrice, PriceBook, Use};
 use crate::seats::event::EventSale;
 
@@ -18,8 +18,8 @@ pub(super) fn check(sale: &EventSale) -> Check {
     for (number, level) in book.levels.iter().enumerate() {
         let taken = book.uses.get(number).map_or(0, Use::taken);
         check_level(level, taken).map_err(|what| format!("price level {number}: {what}"))?;
-        let (from, to) = level.now.policy.bounds(level.now.price);
-        let kept = level.bounds.0 <= from && to <= level.bounds.1;
+        let PriceRange { min: from, max: to } = level.now.policy.bounds(level.now.price);
+        let kept = level.bounds.min <= from && to <= level.bounds.max;
         must!(kept, "price level {number}: its policy allows {from} to {to}, but its bounds are {:?}", level.bounds);
     }
     Ok(())
@@ -28,7 +28,7 @@ pub(super) fn check(sale: &EventSale) -> Check {
 fn check_level(level: &LevelPrice, taken: u32) -> Check {
     must!(level.changes.len() <= CHANGES_MAX, "{} changes, more than the limit", level.changes.len());
     let price = level.now.price;
-    must!(level.bounds.0 <= price && price <= level.bounds.1, "the price is {price}, but its bounds are {:?}", level.bounds);
+    must!(level.bounds.min <= price && price <= level.bounds.max, "the price is {price}, but its bounds are {:?}", level.bounds);
     let mut trail = level.root.clone();
     let mut last = None;
     for change in level.changes.iter() {

@@ -12,7 +12,7 @@ use crate::model::orders::{Actor, Order, REFUNDS_MAX, order_of};
 use crate::money::Money;
 use crate::outcome::Rejection;
 use crate::seats::booking::lifecycle::not_found;
-use crate::seats::booking::typed_prices::unaccompanied;
+use crate::seats::booking::typed_prices::{TypedPrice, unaccompanied};
 use crate::seats::event::EventSale;
 use crate::time::{Now, Timestamp};
 
@@ -137,7 +137,11 @@ impl EventSale {
             return refuse(RefundReason::Policy, "the period in which buyers can refund tickets has ended");
         }
         let kept = (0..).zip(order.tickets.iter()).filter(|(ordinal, ticket)| !ticket.void && !ordinals.contains(ordinal));
-        let tickets = kept.map(|(_, ticket)| (ticket.ticket_type, ticket.price, self.price(ticket.level)));
+        let tickets = kept.map(|(_, ticket)| TypedPrice {
+            ticket_type: ticket.ticket_type,
+            price: ticket.price,
+            full_price: self.price(ticket.level),
+        });
         let Some(alone) = unaccompanied(&self.terms, tickets) else { return Ok(()) };
         refuse(RefundReason::Accompanies, &format!("the ticket of the type \"{}\" needs a regular ticket: refund it first", alone.name))
     }

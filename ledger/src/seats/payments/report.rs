@@ -22,7 +22,15 @@ pub struct Report<Day> {
     /// `None` = online.
     pub by_tender: BTreeMap<Option<Tender>, Takings>,
     /// What each member of staff sold and refunded at the box office.
-    pub by_seller: BTreeMap<(Day, UserId, Tender), Takings>,
+    pub by_seller: BTreeMap<Till<Day>, Takings>,
+}
+
+/// A seller's takings are counted apart for each day and means of payment.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Till<Day> {
+    pub day: Day,
+    pub seller: UserId,
+    pub tender: Tender,
 }
 
 impl EventSale {
@@ -40,7 +48,7 @@ impl EventSale {
                 *report.by_type.entry(ticket.ticket_type).or_default() += takings;
                 *report.by_tender.entry(tender).or_default() += takings;
                 if let Some((seller, tender)) = by.zip(tender) {
-                    *report.by_seller.entry((day_of(at), seller, tender)).or_default() += takings;
+                    *report.by_seller.entry(Till { day: day_of(at), seller, tender }).or_default() += takings;
                 }
             }
         }

@@ -70,7 +70,7 @@ fn actions_of_staff_are_recorded_once() {
     assert!(noted.iter().all(|entry| entry.actor == Some(STAFF) && entry.address == "192.0.2.7"));
     assert_eq!(noted[2].object, order_id(1).to_string());
     assert_eq!(ledger.check_invariants(), Ok(()));
-    assert_eq!(check_round_trips("audited", &audited_commands(), &[], &ledger).audit().get(crate::audit::Trail::Done).range(), (0, 3));
+    assert_eq!(check_round_trips("audited", &audited_commands(), &[], &ledger).audit().get(crate::audit::Trail::Done).range(), 0..3);
 }
 
 #[test]

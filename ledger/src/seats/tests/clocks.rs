@@ -1,7 +1,7 @@
 //! Clocks that were wrong are corrected, in either direction. Holds and payments still last as long as promised.
 
 use super::*;
-use crate::model::tickets::ScanReason;
+use crate::model::tickets::{Doors, ScanReason};
 use crate::states::AttemptState;
 
 const HOUR_US: u64 = 3_600_000_000;
@@ -95,7 +95,7 @@ fn doors_open_and_close_by_the_clock() {
         apply(&mut ledger, NINE, &command);
     }
     let claim = Some(Claim { event: EVENT, ticket: TicketId::of_order(order_id(1), 0), epoch: 1 });
-    let doors = (Timestamp(HOUR_US), Timestamp(2 * HOUR_US));
+    let doors = Doors { open: Timestamp(HOUR_US), close: Timestamp(2 * HOUR_US) };
     let scan = |nonce| {
         let scan = Scan {
             gate: "North".to_string(),

@@ -7,6 +7,7 @@ use crate::model::plan::LevelIndex;
 use crate::model::pricing::Policy;
 use crate::model::promos::{Discount, PromoAction, PromoTerms};
 use crate::model::ticket_types::{TicketType, TypeNumber, TypePrice};
+use crate::model::tickets::Doors;
 
 const BUYER: UserId = UserId::new(5, Slot::new(10), 7);
 
@@ -33,7 +34,7 @@ fn corrections() -> Vec<SeatCommand> {
     let (sale, ticket) = (InPerson { seller: USER, tender: Tender::Cash }, TicketId::of_order(order, 0));
     let at_gate = |number, action| SeatCommand::Ticket { request: request(number), event, action };
     let scan = |nonce| {
-        let (claim, doors) = (Some(Claim { event, ticket, epoch: 0 }), (Timestamp(0), Timestamp(u64::MAX)));
+        let (claim, doors) = (Some(Claim { event, ticket, epoch: 0 }), Doors { open: Timestamp(0), close: Timestamp(u64::MAX) });
         let (gate, direction, day_began, by, is_refused) = ("North".into(), Direction::In, Timestamp(5), Some(BUYER), false);
         TicketAction::Scan(Scan { gate, nonce, direction, claim, doors, offline_at: None, by, day_began, is_by_hand: true, is_refused })
     };

@@ -10,7 +10,7 @@ use crate::ids::{RefundId, TicketId};
 use crate::machine::Machine;
 use crate::model::orders::Actor;
 use crate::model::orders::{DISPUTES_MAX, DisputeState, REFUNDS_MAX};
-use crate::model::tickets::{Claim, Direction, Scan, TicketAction};
+use crate::model::tickets::{Claim, Direction, Doors, Scan, TicketAction};
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::seats::tickets::{CONFLICTS_MAX, GATES_MAX, OTHER_GATES, SCANS_MAX};
 use crate::seats::{EventSale, SeatLedger};
@@ -29,7 +29,7 @@ fn sale(ledger: &SeatLedger) -> &EventSale {
 /// The scan with this number, each at another gate.
 fn scan(number: u64, direction: Direction, offline_at: Option<Timestamp>) -> SeatCommand {
     let claim = Some(Claim { event: EVENT, ticket: TicketId::of_order(order_id(1), 0), epoch: 1 });
-    let doors = (Timestamp(0), Timestamp(u64::MAX));
+    let doors = Doors { open: Timestamp(0), close: Timestamp(u64::MAX) };
     let scan = Scan {
         gate: format!("Gate {number}"),
         nonce: number,

@@ -54,6 +54,17 @@ pub(crate) struct TicketBook {
     pub(crate) scans: CowMap<u64, Option<ScanReason>>,
 }
 
+/// A link with which a steward scans at a gate.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct GateLink {
+    #[n(0)]
+    pub user: UserId,
+    #[n(1)]
+    pub creator: UserId,
+    #[n(2)]
+    pub created_at: Timestamp,
+}
+
 /// A gate and its counters.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, CborLen)]
 pub struct Gate {
@@ -79,9 +90,9 @@ pub struct Gate {
     /// Entries that staff or a postponement took back, of tickets that were last scanned here.
     #[n(7)]
     pub undone: u32,
-    /// Those of `users` that are links, each with its creator and the time of its creation.
+    /// Those of `users` that are links.
     #[n(8)]
-    pub links: Vec<(UserId, UserId, Timestamp)>,
+    pub links: Vec<GateLink>,
 }
 
 impl Gate {
@@ -257,7 +268,7 @@ impl EventSale {
 
     /// The state of a ticket at `now`.
     pub fn ticket_state(&self, ticket: TicketId, now: Timestamp) -> Option<TicketState> {
-        let (_, _, known) = self.issued(ticket)?;
+        let (_, known) = self.issued(ticket)?;
         Some(match (known.void, self.book.entries.get(&ticket)) {
             (true, _) => TicketState::Void,
             (false, Some(entry)) if entry.inside => TicketState::CheckedIn,
@@ -269,7 +280,7 @@ impl EventSale {
 
     /// Tickets with codes that are correctly signed but no longer valid, ordered by id. Reads only these tickets.
     pub fn dead_codes(&self) -> Vec<DeadCode> {
-        let known = self.dead.iter().filter_map(|id| Some((id, self.issued(id)?.2)));
+        let known = self.dead.iter().filter_map(|id| Some((id, self.issued(id)?.1)));
         known.map(|(ticket, known)| DeadCode { ticket, good_from: (!known.void).then_some(known.epoch) }).collect()
     }
 
@@ -280,11 +291,11 @@ impl EventSale {
         holders.map(|(&ticket, _)| ticket).filter(|&ticket| offered(ticket)).collect()
     }
 
-    /// A ticket with its order and ordinal.
-    pub(crate) fn issued(&self, ticket: TicketId) -> Option<(&Order, u16, &Ticket)> {
+    /// A ticket with its order.
+    pub(crate) fn issued(&self, ticket: TicketId) -> Option<(&Order, &Ticket)> {
         let (order, ordinal) = order_of(ticket);
         let order = self.orders.get(&order)?;
-        Some((order, ordinal, order.tickets.get(usize::from(ordinal))?))
+        Some((order, order.tickets.get(usize::from(ordinal))?))
     }
 
     /// The current owner of a ticket.

@@ -6,10 +6,12 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use super::{CONFLICTS_MAX, Conflict, Entry, GATES_MAX, Gate, OTHER_GATES, SCANS_MAX, hash_conflict, hash_entry, hash_gate, hash_scan};
+use super::{
+    CONFLICTS_MAX, Conflict, Entry, GATES_MAX, Gate, GateLink, OTHER_GATES, SCANS_MAX, hash_conflict, hash_entry, hash_gate, hash_scan,
+};
 use crate::ids::{TicketId, UserId};
 use crate::model::change::TicketChange;
-use crate::model::tickets::{Claim, Direction, GATE_USERS_MAX, Reentry, Scan, ScanReason, Scanned, TicketOutcome};
+use crate::model::tickets::{Claim, Direction, Doors, GATE_USERS_MAX, Reentry, Scan, ScanReason, Scanned, TicketOutcome};
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::seats::booking::lifecycle::not_found;
 use crate::seats::payments::pay::{Decision, wrong};
@@ -79,7 +81,7 @@ impl Transaction<'_> {
         if event != self.sale.id {
             return Err(ScanReason::WrongEvent);
         }
-        let (_, _, issued) = self.sale.issued(ticket).ok_or(ScanReason::UnknownTicket)?;
+        let (_, issued) = self.sale.issued(ticket).ok_or(ScanReason::UnknownTicket)?;
         if issued.void {
             return Err(ScanReason::Void);
         }
@@ -90,7 +92,7 @@ impl Transaction<'_> {
         if epoch < issued.epoch || self.sale.live_offer(ticket, self.now.at).is_some() {
             return Err(ScanReason::Transferred);
         }
-        let (open, close) = scan.doors;
+        let Doors { open, close } = scan.doors;
         let moment = scan.offline_at.unwrap_or(self.now.clock);
         let is_for_old_date = self.sale.terms.entry.scans_from.is_some_and(|from| moment < from && from <= self.now.clock);
         if is_for_old_date || (scan.direction == Direction::In && (moment < open || moment >= close)) {
@@ -177,7 +179,7 @@ impl Transaction<'_> {
             let earlier = core::mem::take(&mut gate.former).into_iter().filter(|user| !before.contains(user));
             let former = before.iter().copied().chain(earlier).filter(|user| !users.contains(user));
             gate.former = former.take(GATE_USERS_MAX).collect();
-            gate.links.retain(|(user, ..)| users.contains(user));
+            gate.links.retain(|link| users.contains(&link.user));
             gate.is_closed = is_closed;
         });
         Ok(SeatOutcome::Done)
@@ -191,7 +193,8 @@ impl Transaction<'_> {
         if users.len() > GATE_USERS_MAX {
             return Err(wrong(&alloc::format!("a gate has at most {GATE_USERS_MAX} scanners: close it to remove them")));
         }
-        let (done, link) = (self.set_gate(name, &users, false)?, (user, creator, self.now.at));
+        let done = self.set_gate(name, &users, false)?;
+        let link = GateLink { user, creator, created_at: self.now.at };
         if let Some(number) = self.sale.book.gate(name) {
             self.change_gate(number, |gate| gate.links.push(link));
         }

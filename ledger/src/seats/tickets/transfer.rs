@@ -115,7 +115,7 @@ impl Transaction<'_> {
 
     /// Checks that a ticket belongs to this user and is not void.
     fn check_owner(&self, ticket: TicketId, user: UserId) -> Result<(), Rejection> {
-        let (order, _, issued) = self.sale.issued(ticket).ok_or_else(|| not_found("ticket"))?;
+        let (order, issued) = self.sale.issued(ticket).ok_or_else(|| not_found("ticket"))?;
         if self.sale.holder_of(order, ticket) != user {
             return Err(not_found("ticket"));
         }

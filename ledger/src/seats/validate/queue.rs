@@ -5,13 +5,14 @@ use alloc::format;
 use super::{chars_at_most, malformed};
 use crate::command::QueueCommand;
 use crate::limits::{HOLD_ITEMS_MAX, QUEUE_JOINS_MAX, QUEUE_VOIDS_MAX, REASON_CHARS_MAX};
+use crate::model::invalid_field::InvalidField;
 use crate::model::queue::QueueAction;
 use crate::outcome::Rejection;
 
 pub(super) fn check(command: &QueueCommand) -> Result<(), Rejection> {
     match command {
         QueueCommand::Create { terms, .. } => {
-            terms.invalid_field().map_or(Ok(()), |(pointer, detail)| Err(malformed(format!("/terms{pointer}"), detail)))
+            terms.invalid_field().map_or(Ok(()), |InvalidField { pointer, detail }| Err(malformed(format!("/terms{pointer}"), detail)))
         }
         QueueCommand::Join { people, .. } if people.is_empty() || people.len() > QUEUE_JOINS_MAX => {
             Err(malformed("/people", format!("{} people: 1 to {QUEUE_JOINS_MAX} are allowed", people.len())))

@@ -1,5 +1,7 @@
 //! Reads the audit trails of groups, and records denied requests.
 
+use std::ops::Range;
+
 use boxoffice_api::backend::{AuditPage, BackendResult, Caller, Context, Failure, Read};
 use boxoffice_cluster_config::ids::GroupId;
 use boxoffice_ledger::accounts::AccountLedger;
@@ -33,7 +35,7 @@ impl Service {
     }
 
     fn cut(&self, group: GroupId, trail: &Audit, after: Option<u64>, limit: usize) -> AuditPage {
-        let (first, next) = trail.range();
+        let Range { start: first, end: next } = trail.range();
         let entries: Vec<_> = audit::page(trail, after, limit).into_iter().cloned().collect();
         let more = entries.last().is_some_and(|entry| entry.number + 1 < next);
         AuditPage { group: group.0, groups: self.counts.all().map(|group| group.0).collect(), first, root: trail.root(), entries, more }

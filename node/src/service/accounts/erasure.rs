@@ -251,7 +251,7 @@ impl Service {
 
 /// When the doors of an event close.
 pub fn closes_at(event: &Event) -> Timestamp {
-    event.doors().1
+    event.doors().close
 }
 
 /// These commands have no second effect, so a repeat needs no remembered reply.

@@ -32,7 +32,7 @@ const RECALLED_FOR_MIN: Millis = Millis::from_mins(60);
 
 /// When the doors of an event have closed, its sale has ended, and buyers can no longer refund tickets.
 fn finished_at(event: &Event) -> Timestamp {
-    let ends = [Some(event.doors().1), event.refunds_until(&event.terms.refunds), event.ends_at()];
+    let ends = [Some(event.doors().close), event.refunds_until(&event.terms.refunds), event.ends_at()];
     ends.into_iter().flatten().fold(event.sales_end(), Timestamp::max)
 }
 

@@ -19,7 +19,7 @@ impl Service {
     /// The hold is neither shed nor bound to a sale round: someone is standing at the counter.
     pub(super) async fn hold_in_person(&self, write: WriteContext, event: EventId, input: HoldInput) -> BackendResult<Written<HoldInfo>> {
         let WriteContext { cx, caller, request } = write;
-        let doors_close = self.event_for(cx, caller, Role::Seller, event).await?.doors().1;
+        let doors_close = self.event_for(cx, caller, Role::Seller, event).await?.doors().close;
         let bounds =
             HoldBounds { sales_end: Some(doors_close), is_in_person: true, reservation: input.reservation, ..HoldBounds::default() };
         let (hold, HoldInput { choice, expect_total, promo, .. }) = (HoldId::new(new_id::now_ms(), event.slot(), new_id::entropy()), input);

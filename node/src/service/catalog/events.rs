@@ -78,7 +78,7 @@ impl Events for Service {
         let parse = |text: &str| text.split_once('.').and_then(|(rank, id)| Some((rank.parse::<u64>().ok()?, EventId::parse(id).ok()?)));
         let (after, now) = (cursor.map(|text| parse(text).ok_or_else(bad_cursor)).transpose()?, self.clock());
         let rank = |event: &Event| {
-            let is_past = event.status != EventStatus::Draft && event.doors().1 <= now;
+            let is_past = event.status != EventStatus::Draft && event.doors().close <= now;
             let is_visible = event.status != EventStatus::Draft || caller.role >= Role::Coordinator;
             let is_in_series = series.is_none() || series == event.series.as_deref();
             let fits = is_in_series && when.is_none_or(|when| is_past == (when == When::Past)) && is_visible;

@@ -71,7 +71,7 @@ impl Service {
                 Policy::Demand(_) if has_steps => {
                     Some(format!("{} is paid in fixed steps, which demand pricing cannot keep to: use tiers", currency.code()))
                 }
-                Policy::Demand(_) => [policy.bounds(price).0, policy.bounds(price).1].into_iter().find_map(fault),
+                Policy::Demand(_) => [policy.bounds(price).min, policy.bounds(price).max].into_iter().find_map(fault),
             };
             Some((at, detail?))
         };

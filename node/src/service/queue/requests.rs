@@ -13,6 +13,7 @@ use boxoffice_ledger::accounts::Account;
 use boxoffice_ledger::command::{Event, QueueCommand, SeatCommand};
 use boxoffice_ledger::ids::{EventId, PersonId, UserId};
 use boxoffice_ledger::model::merkle::TILE;
+use boxoffice_ledger::model::pricing::PriceRange;
 use boxoffice_ledger::model::queue::drand::{self, Signature};
 use boxoffice_ledger::model::queue::{
     BEACON_DELAY, CLOSE_DELAY, Commitment, Identity, QueueAction, QueueReason, QueueSession, QueueTerms, commitment,
@@ -128,7 +129,7 @@ impl Queues for Service {
                 beacon_late: lacks_beacon(queue, now.clock),
                 per_minute: queue.per_minute(),
                 free: sale.ordinary_free(),
-                prices: (prices.iter().min().copied().unwrap_or(0), prices.iter().max().copied().unwrap_or(0)),
+                prices: PriceRange { min: prices.iter().min().copied().unwrap_or(0), max: prices.iter().max().copied().unwrap_or(0) },
                 currency: sale.terms().currency,
                 round: Some(SaleRound { incarnation, number: sale.sale_round(now) }),
                 incarnation,

@@ -247,7 +247,8 @@ impl Local<'_> {
     pub(super) async fn figures(self, event: EventId) -> BackendResult<Read<Figures>> {
         self.seats(|ledger| {
             let revenue = ledger.event(event).map(EventSale::revenue).or_else(|| Some(ledger.stubs().archived(event)?.revenue));
-            let (failed_refunds, open_disputes) = ledger.open_incidents(event);
+            let failed_refunds = ledger.owing_count_of(event);
+            let open_disputes = ledger.disputed_count_of(event);
             Figures { summary: ledger.summary(event), revenue: revenue.unwrap_or(0), failed_refunds, open_disputes }
         })
         .await
@@ -387,7 +388,7 @@ impl Local<'_> {
 
     pub(super) async fn await_deliveries(self) -> BackendResult<Read<()>> {
         let Read { value: sent, revision, age_ms } = self.seats(|ledger| ledger.outbox().cursors().collect::<Vec<_>>()).await?;
-        let are_there = |ledger: &SeatLedger| sent.iter().all(|(target, _, last)| ledger.outbox().acknowledged(*target) >= *last);
+        let are_there = |ledger: &SeatLedger| sent.iter().all(|cursor| ledger.outbox().acknowledged(cursor.target) >= cursor.last);
         loop {
             let Read { value: are_there, revision, age_ms } = read_at(self.service.seat_ledger(self.group)?, (revision, age_ms), are_there);
             if are_there {

@@ -113,7 +113,7 @@ impl Service {
         let Some(when) = filter.when else { return true };
         let catalog = self.replicas.catalog.read();
         let Some(event) = catalog.event(ticket.event) else { return when == When::Upcoming };
-        let over = event.doors().1 <= self.clock();
+        let over = event.doors().close <= self.clock();
         over == (when == When::Past)
     }
 

@@ -11,7 +11,7 @@ use boxoffice_api::wire::{Named, Text};
 use boxoffice_cluster_config::groups::CATALOG;
 use boxoffice_ledger::command::{Event, Role, SeatCommand};
 use boxoffice_ledger::ids::{EventId, Request, RequestId, TicketId, UserId};
-use boxoffice_ledger::model::tickets::{Claim, Direction, Reentry, Scan, ScanReason, Scanned, TicketAction, TicketOutcome};
+use boxoffice_ledger::model::tickets::{Claim, Direction, Doors, Reentry, Scan, ScanReason, Scanned, TicketAction, TicketOutcome};
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::seats::Gate;
 use boxoffice_ledger::time::{Millis, Timestamp};
@@ -37,7 +37,7 @@ impl Gates for Service {
     }
 
     async fn add_scanner(&self, write: WriteContext, event: EventId, gate: String) -> BackendResult<Written<(UserId, Timestamp)>> {
-        let doors_close = self.event_to_manage(write.cx, write.caller, event).await?.doors().1;
+        let doors_close = self.event_to_manage(write.cx, write.caller, event).await?.doors().close;
         self.check_doors_not_closed(write.cx, doors_close).await?;
         let user = UserId(part_of(write, "scanner").request.id.0);
         let action = TicketAction::AddScanner { gate, user, creator: write.caller.user };
@@ -49,7 +49,7 @@ impl Gates for Service {
     async fn undo_scan(&self, write: WriteContext, event: EventId, ticket: TicketId, gate: Option<String>) -> BackendResult<Written<()>> {
         let (known, by) = self.door_event(write.cx, write.caller, event, Gate::allows_scanner).await?;
         if by.is_some() {
-            self.check_doors_not_closed(write.cx, known.event.doors().1).await?;
+            self.check_doors_not_closed(write.cx, known.event.doors().close).await?;
             gate.as_ref().ok_or_else(|| invalid("/gate", "missing", "is required for stewards"))?;
         }
         let action = TicketAction::UndoScan { ticket, gate, by };
@@ -163,7 +163,7 @@ impl Gates for Service {
         limit: usize,
     ) -> BackendResult<Read<Found<TicketId>>> {
         let (view, _) = self.door_event(cx, caller, event, Gate::allows_scanner).await?;
-        self.check_doors_not_closed(cx, view.event.doors().1).await?;
+        self.check_doors_not_closed(cx, view.event.doors().close).await?;
         self.audit_door_list(cx, caller, event).await?;
         self.tickets_of_event(cx, view, RecordQuery { text: None, state: None, after, limit }).await
     }
@@ -218,8 +218,8 @@ impl Service {
 
     /// Whether a scanner is a link whose creator has lost the role. The doors stay open if the creator's shard does not respond.
     async fn is_orphaned_link(&self, cx: Context, gates: &[Gate], scanner: UserId) -> bool {
-        let Some(&(_, creator, at)) = gates.iter().flat_map(|gate| &gate.links).find(|link| link.0 == scanner) else { return false };
-        self.ask_user(in_a_hurry(cx), creator).demoted_since(creator, at).await.is_ok_and(|read| read.value)
+        let Some(link) = gates.iter().flat_map(|gate| &gate.links).find(|link| link.user == scanner) else { return false };
+        self.ask_user(in_a_hurry(cx), link.creator).demoted_since(link.creator, link.created_at).await.is_ok_and(|read| read.value)
     }
 
     /// The initials of a user; none if their shard is slow, because people are waiting at the gate.
@@ -295,7 +295,7 @@ impl GateScan<'_> {
 }
 
 fn has_several_days(event: &Event) -> bool {
-    let (open, close) = event.doors();
+    let Doors { open, close } = event.doors();
     event.terms.entry.reentry == Reentry::Daily || close.since(open) > Millis::from_mins(24 * 60)
 }
 

@@ -124,7 +124,7 @@ impl Service {
         let now = self.clock();
         // An offline gate may have admitted the old code. Organisers avoid that risk by ending transfers.
         let is_final = !entry.transfer || entry.transfer_until.is_some_and(|until| now >= until);
-        if is_final && now >= doors.0 {
+        if is_final && now >= doors.open {
             return Some("the doors are open, so the code can no longer be replaced");
         }
         (ticket.epoch > CODES_MAX.saturating_add(version)).then_some("the code was replaced too often: log out everywhere, then try again")

@@ -17,7 +17,7 @@ use crate::http::json::{LINE, Named, nullable};
 /// Default limit of tickets per user.
 pub const PER_USER: u32 = 8;
 /// Longest lifetime of a hold, in seconds.
-pub const HOLD_TTL_S_MAX: u64 = HOLD_TTL_RANGE.1.0 / 1000;
+pub const HOLD_TTL_S_MAX: u64 = HOLD_TTL_RANGE.end().0 / 1000;
 /// Longest lifetime of an offer to the waiting list, in seconds.
 pub const OFFER_TTL_S_MAX: u64 = OFFER_TTL_MAX.0 / 1000;
 /// Highest limit of tickets per buyer that an event can have.
@@ -200,7 +200,8 @@ impl RefundPolicyBody {
             (_, Some(Some(1..))) => ("/refunds/until_hours_before", 0),
             _ => return,
         };
-        if super::has_start(check) && event.terms.refunds.deadline(event.expected_start()).0.saturating_sub(earlier) > event.doors().0.0 {
+        if super::has_start(check) && event.terms.refunds.deadline(event.expected_start()).0.saturating_sub(earlier) > event.doors().open.0
+        {
             check.add_problem(pointer, "after_doors", "must not be after the doors open: see entry.doors_before_s");
         }
     }
