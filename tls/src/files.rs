@@ -45,10 +45,21 @@ pub(crate) fn read_key(path: &Path) -> Result<PrivateKeyDer<'static>, TlsError> 
     PrivateKeyDer::from_pem_slice(&text).map_err(|_| TlsError::Content { path: path.to_owned(), what: "a private key" })
 }
 
-/// The state of a file: modification time, length and inode.
-pub(crate) type Stamp = Option<(i64, i64, u64, u64)>;
+/// The metadata that shows whether a file has changed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Stamp {
+    modified_s: i64,
+    modified_ns: i64,
+    bytes: u64,
+    inode: u64,
+}
 
 /// The current state of a file; `None` if its metadata cannot be read.
-pub(crate) fn stamp(path: &Path) -> Stamp {
-    fs::metadata(path).ok().map(|data| (data.mtime(), data.mtime_nsec(), data.len(), data.ino()))
+pub(crate) fn stamp(path: &Path) -> Option<Stamp> {
+    fs::metadata(path).ok().map(|data| Stamp {
+        modified_s: data.mtime(),
+        modified_ns: data.mtime_nsec(),
+        bytes: data.len(),
+        inode: data.ino(),
+    })
 }

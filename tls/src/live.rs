@@ -24,7 +24,7 @@ pub struct Live<T> {
 }
 
 struct LastCheck {
-    stamps: Vec<Stamp>,
+    stamps: Vec<Option<Stamp>>,
     looked: Instant,
     /// The error of the last attempt, so that it is logged only once.
     complaint: String,
@@ -86,6 +86,6 @@ impl<T> Live<T> {
     }
 }
 
-fn stamps(paths: &[PathBuf]) -> Vec<Stamp> {
+fn stamps(paths: &[PathBuf]) -> Vec<Option<Stamp>> {
     paths.iter().map(|path| stamp(path)).collect()
 }

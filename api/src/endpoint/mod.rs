@@ -15,7 +15,7 @@ use boxoffice_ledger::command::{Role, Scope};
 use futures::future::BoxFuture;
 
 use crate::state::App;
-pub use operation::{JsonBody, Operation, Parameter, Success};
+pub use operation::{JsonBody, Operation, Parameter, RequestHeader, ResponseHeader, Success};
 pub use signature::{Describe, Signature};
 
 pub const PUBLIC: Access = Access::Public;

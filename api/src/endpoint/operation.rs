@@ -18,8 +18,7 @@ pub struct Operation {
     pub path: Vec<fn() -> (String, Value)>,
     /// The query parameters, by extractor.
     pub query: Vec<fn() -> Vec<Parameter>>,
-    /// Request headers, as (name, required, description).
-    pub headers: Vec<(&'static str, bool, &'static str)>,
+    pub headers: Vec<RequestHeader>,
     pub body: Option<JsonBody>,
     pub example: Value,
     /// Schemas of the JSON responses in the handler's return type.
@@ -50,8 +49,19 @@ pub struct Success {
     pub description: &'static str,
     /// Schemas by media type.
     pub content: Vec<(&'static str, SchemaOf)>,
-    /// Headers, as (name, whether every such response has it).
-    pub headers: Vec<(&'static str, bool)>,
+    pub headers: Vec<ResponseHeader>,
+}
+
+pub struct RequestHeader {
+    pub name: &'static str,
+    pub required: bool,
+    pub description: &'static str,
+}
+
+pub struct ResponseHeader {
+    pub name: &'static str,
+    /// Whether every such response has it.
+    pub always: bool,
 }
 
 impl Route {
@@ -81,7 +91,7 @@ impl Route {
 
     /// Adds a request header.
     pub fn request_header(&mut self, name: &'static str, required: bool, description: &'static str) -> &mut Self {
-        self.operation.headers.push((name, required, description));
+        self.operation.headers.push(RequestHeader { name, required, description });
         self
     }
 
@@ -110,7 +120,7 @@ impl Route {
     /// The last response has this header: `always`, or only sometimes.
     pub fn header(&mut self, name: &'static str, always: bool) -> &mut Self {
         if let Some(last) = self.operation.responses.last_mut() {
-            last.headers.push((name, always));
+            last.headers.push(ResponseHeader { name, always });
         }
         self
     }
@@ -144,7 +154,12 @@ impl Route {
     pub fn etag(&mut self) -> &mut Self {
         if self.header("ETag", true).method == Verb::Get {
             let description = "The client has the current version, by If-None-Match.";
-            self.operation.responses.push(Success { status: 304, description, content: Vec::new(), headers: vec![("ETag", true)] });
+            self.operation.responses.push(Success {
+                status: 304,
+                description,
+                content: Vec::new(),
+                headers: vec![ResponseHeader { name: "ETag", always: true }],
+            });
         }
         self
     }

@@ -2,7 +2,7 @@
 
 use serde_json::{Map, Value, json};
 
-use crate::endpoint::{Key, Parameter, Route};
+use crate::endpoint::{Key, Parameter, RequestHeader, Route};
 
 /// The parameters of a route in path, query and headers.
 pub fn of(route: &Route) -> Vec<Value> {
@@ -28,7 +28,7 @@ pub fn of(route: &Route) -> Vec<Value> {
     if operation.responses.iter().any(|response| response.status == 304) {
         refer("if-none-match");
     }
-    for (name, required, text) in &operation.headers {
+    for RequestHeader { name, required, description: text } in &operation.headers {
         found.push(json!({"name": name, "in": "header", "required": required, "description": text, "schema": {"type": "string"}}));
     }
     found

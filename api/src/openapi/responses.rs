@@ -2,12 +2,13 @@
 
 use serde_json::{Map, Value, json};
 
-use crate::endpoint::Success;
 use crate::endpoint::schemas::Schemas;
+use crate::endpoint::{ResponseHeader, Success};
 
 /// The description of a successful response.
 pub fn success(schemas: &mut Schemas, response: &Success) -> Value {
-    let headers = response.headers.iter().chain(&[("X-Request-Id", true)]).map(|&(name, always)| (name, header(name, always)));
+    let headers = response.headers.iter().chain(&[ResponseHeader { name: "X-Request-Id", always: true }]);
+    let headers = headers.map(|&ResponseHeader { name, always }| (name, header(name, always)));
     let mut described = json!({"description": response.description, "headers": Value::from_iter(headers)});
     if !response.content.is_empty() {
         described["content"] = response.content.iter().map(|&(kind, schema)| (kind, json!({"schema": schema(schemas)}))).collect();

@@ -101,8 +101,20 @@ pub struct Entry {
     pub is_bypass: bool,
 }
 
-/// A violated guarantee: its name, what happened, and the operations that show it.
-pub type Violation = (&'static str, String, Vec<u64>);
+/// A violated guarantee.
+#[derive(Clone, Debug)]
+pub struct Violation {
+    pub name: &'static str,
+    pub detail: String,
+    /// The operations that show it.
+    pub ops: Vec<u64>,
+}
+
+impl Violation {
+    fn new(name: &'static str, detail: String, ops: Vec<u64>) -> Self {
+        Self { name, detail, ops }
+    }
+}
 
 /// Checks the operations on all queues. Only a run that `had_wrong_clocks` may end with a close from the future.
 pub fn check(ops: &[Op], had_wrong_clocks: bool) -> Verdict {
@@ -125,7 +137,10 @@ pub fn check(ops: &[Op], had_wrong_clocks: bool) -> Verdict {
         verdict.count("people who joined queues", seen.people());
         verdict.count("draws that were recomputed", usize::from(seen.record.published.draw.is_some()));
         verdict.count("states of queues compared with the join list", seen.polls.len());
-        let wrong = seen.violations().into_iter().map(|(name, detail, ops)| Anomaly::new(name, format!("queue {event}: {detail}"), ops));
+        let wrong = seen
+            .violations()
+            .into_iter()
+            .map(|Violation { name, detail, ops }| Anomaly::new(name, format!("queue {event}: {detail}"), ops));
         verdict.anomalies.extend(wrong);
     }
     verdict.count("people who entered from queues", entered);
@@ -160,12 +175,16 @@ impl QueueObservations {
         for (node, own) in &self.record.lists {
             if !list.starts_with(own) {
                 let detail = format!("node {node} has {} people, who are not the first of the {} on another node", own.len(), list.len());
-                found.push(("lists_differ", detail, Vec::new()));
+                found.push(Violation::new("lists_differ", detail, Vec::new()));
             }
             for join in &self.joins {
                 let Some(QueuePlace { number, .. }) = join.place else { continue };
                 if own.get(number as usize) != Some(&join.person) {
-                    found.push(("lost_join", format!("node {node} does not have {:032x} at {number}", join.person), vec![join.op]));
+                    found.push(Violation::new(
+                        "lost_join",
+                        format!("node {node} does not have {:032x} at {number}", join.person),
+                        vec![join.op],
+                    ));
                 }
             }
         }
@@ -184,7 +203,7 @@ impl QueueObservations {
             if is_wrong || (position.is_some() && position != expected) {
                 let detail =
                     format!("{person:032x} has number {number}, early = {is_early}, position {position:x?}, expected {expected:x?}");
-                found.push(("wrong_place", detail, vec![*op]));
+                found.push(Violation::new("wrong_place", detail, vec![*op]));
             }
         }
         for (person, numbers) in numbers {
@@ -192,7 +211,7 @@ impl QueueObservations {
                 let is_used_up = |entry: &Entry| entry.person == person && (one + 1..=*other).contains(&entry.joined);
                 if !self.record.entries.iter().any(is_used_up) {
                     let detail = format!("{person:032x} has the numbers {one} and {other}, and did not enter in between");
-                    found.push(("place_changed", detail, vec![*first, *second]));
+                    found.push(Violation::new("place_changed", detail, vec![*first, *second]));
                 }
             }
         }
@@ -212,7 +231,11 @@ impl QueueObservations {
         for (number, person) in (0..).zip(list) {
             numbers.entry(*person).or_insert(number);
             if !asked.contains_key(person) {
-                found.push(("invented_person", format!("{person:032x} is in the list at {number}, but never asked"), Vec::new()));
+                found.push(Violation::new(
+                    "invented_person",
+                    format!("{person:032x} is in the list at {number}, but never asked"),
+                    Vec::new(),
+                ));
             }
         }
         let mut completed: Vec<(&Join, u64)> = self.joins.iter().filter_map(|join| Some((join, join.place?.number))).collect();
@@ -227,7 +250,7 @@ impl QueueObservations {
             let (Some((before, number)), Some(own)) = (last, numbers.get(&join.person)) else { continue };
             if *own < number {
                 let detail = format!("{:032x} asked after {number} was given, and got {own}", join.person);
-                found.push(("order_against_time", detail, vec![before.op, join.op]));
+                found.push(Violation::new("order_against_time", detail, vec![before.op, join.op]));
             }
         }
         found
@@ -237,7 +260,7 @@ impl QueueObservations {
     fn check_draw(&self, list: &[u128]) -> Vec<Violation> {
         let Record { published, is_restored, closes_late, .. } = &self.record;
         let mut found = Vec::new();
-        let mut wrong = |name: &'static str, detail: &str| found.push((name, detail.to_owned(), Vec::new()));
+        let mut wrong = |name: &'static str, detail: &str| found.push(Violation::new(name, detail.to_owned(), Vec::new()));
         if !is_restored && published.commitment != self.promised {
             wrong("wrong_draw", "the commitment differs from the one before anyone joined");
         }
@@ -273,7 +296,11 @@ impl QueueObservations {
         for poll in &self.polls {
             let expected = roots.entry(poll.count).or_insert_with(|| list.get(..poll.count as usize).map(root));
             if *expected != Some(poll.root) {
-                found.push(("list_changed", format!("the first {} people are others than before", poll.count), vec![poll.op]));
+                found.push(Violation::new(
+                    "list_changed",
+                    format!("the first {} people are others than before", poll.count),
+                    vec![poll.op],
+                ));
             }
         }
         found
@@ -285,7 +312,7 @@ impl QueueObservations {
         let mut found = Vec::new();
         for (at, entry) in entries.iter().enumerate() {
             let Entry { person, number, joined, threshold, is_bypass } = *entry;
-            let mut wrong = |name: &'static str| found.push((name, format!("entry {at}: {entry:x?}"), Vec::new()));
+            let mut wrong = |name: &'static str| found.push(Violation::new(name, format!("entry {at}: {entry:x?}"), Vec::new()));
             if list.get(number as usize) != Some(&person) || number >= joined || joined > list.len() as u64 {
                 wrong("entered_without_place");
             }
@@ -297,7 +324,11 @@ impl QueueObservations {
         }
         let is_recorded = |person: u128| entries.iter().any(|entry| entry.person == person);
         let lost = self.enters.iter().filter(|enter| enter.is_in && !is_recorded(enter.person));
-        found.extend(lost.map(|enter| ("lost_entry", format!("{:032x} was let in, but is not recorded", enter.person), vec![enter.op])));
+        found.extend(
+            lost.map(|enter| {
+                Violation::new("lost_entry", format!("{:032x} was let in, but is not recorded", enter.person), vec![enter.op])
+            }),
+        );
         found
     }
 
@@ -305,7 +336,8 @@ impl QueueObservations {
     fn check_thresholds(&self) -> Vec<Violation> {
         let Record { threshold: last, entries, .. } = &self.record;
         let mut found = Vec::new();
-        let mut wrong = |from: u64, to: u64, ops: Vec<u64>| found.push(("threshold_fell", format!("from {from:016x} to {to:016x}"), ops));
+        let mut wrong =
+            |from: u64, to: u64, ops: Vec<u64>| found.push(Violation::new("threshold_fell", format!("from {from:016x} to {to:016x}"), ops));
         self.polls.iter().filter(|poll| poll.threshold > *last).for_each(|poll| wrong(poll.threshold, *last, vec![poll.op]));
         let then = entries.iter().map(|entry| entry.threshold).chain([*last]);
         let falls = entries.iter().zip(then.skip(1)).filter(|(entry, next)| entry.threshold > *next);

@@ -11,7 +11,7 @@ use anyhow::Context;
 use reqwest::Method;
 use serde_json::{Value, json};
 
-use super::{Fault, InjectedFault, Nemesis};
+use super::{Effect, Fault, InjectedFault, Nemesis};
 use crate::client::{CallResult, Http, Reply, Request};
 use crate::cluster::Cluster;
 use crate::draw::Draw;
@@ -112,7 +112,7 @@ pub async fn repair(cluster: &Cluster, node: u64) -> anyhow::Result<u64> {
 impl Nemesis<'_> {
     /// Deletes or damages the archive files of all running nodes but one of each shard. Afterwards the operator repairs what the nodes
     /// have not fetched by themselves, because the next fault may hit a spared node.
-    pub(super) async fn damage_archive(&mut self, fault: Fault, spared: u64) -> anyhow::Result<(bool, String)> {
+    pub(super) async fn damage_archive(&mut self, fault: Fault, spared: u64) -> anyhow::Result<Effect> {
         let folder = |node: u64| self.cluster.data(node).join("archive");
         let members = self.surviving_members();
         let by_shard: BTreeMap<Shard, u64> = members.iter().chain([&spared]).map(|node| (self.cluster.shard(*node), *node)).collect();
@@ -138,7 +138,7 @@ impl Nemesis<'_> {
         for node in &victims {
             repaired += repair(self.cluster, *node).await?;
         }
-        Ok((count > 0, format!("{count} files on nodes {victims:?}; the operator repaired {repaired}")))
+        Ok(Effect { is_real: count > 0, note: format!("{count} files on nodes {victims:?}; the operator repaired {repaired}") })
     }
 }
 

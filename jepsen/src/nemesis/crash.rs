@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::Nemesis;
+use super::{Effect, Nemesis};
 
 /// Crash points that frequent writes reach.
 const FREQUENT_POINTS: [&str; 4] = ["log.before_write", "log.after_write", "log.after_sync", "snapshot.before_rename"];
@@ -22,7 +22,7 @@ const PAYING: [&str; 9] = [
 const TIMEOUT: Duration = Duration::from_secs(6);
 
 impl Nemesis<'_> {
-    pub(super) async fn crash(&mut self, victim: u64) -> anyhow::Result<(bool, String)> {
+    pub(super) async fn crash(&mut self, victim: u64) -> anyhow::Result<Effect> {
         let wanted = if self.draw.chance(50) { *self.draw.pick(&PAYING) } else { *self.draw.pick(&FREQUENT_POINTS) };
         let mut died_at = None;
         // If the node does not reach the point, a common one is used instead.
@@ -39,7 +39,7 @@ impl Nemesis<'_> {
             Some(point) => format!("node {victim} crashed at {point}; it did not reach {wanted}"),
             None => format!("node {victim} did not reach {wanted}"),
         };
-        Ok((died_at.is_some(), note))
+        Ok(Effect { is_real: died_at.is_some(), note })
     }
 
     async fn dies_at(&self, victim: u64, point: &str) -> anyhow::Result<bool> {

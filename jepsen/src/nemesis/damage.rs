@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use anyhow::Context;
 
-use super::{Fault, Nemesis};
+use super::{Effect, Fault, Nemesis};
 use crate::logs;
 
 /// How long a node with damaged data may take to refuse the start.
@@ -21,18 +21,20 @@ const FRAMES: usize = 20;
 
 impl Nemesis<'_> {
     /// Damages a file of a stopped node, and starts the node.
-    pub(super) async fn damage(&mut self, fault: Fault, victim: u64) -> anyhow::Result<(bool, String)> {
+    pub(super) async fn damage(&mut self, fault: Fault, victim: u64) -> anyhow::Result<Effect> {
         self.cluster.kill(victim);
         let folder = self.cluster.data(victim).join(if fault == Fault::FlipSnapshot { "snapshots" } else { "log" });
         let damaged = self.damage_in(fault, &folder)?;
         self.rest().await;
         self.cluster.spawn(victim)?;
-        let Some(what) = damaged else { return Ok((false, format!("node {victim}: not enough data in {}", folder.display()))) };
+        let Some(what) = damaged else {
+            return Ok(Effect { is_real: false, note: format!("node {victim}: not enough data in {}", folder.display()) });
+        };
         let refused = self.exits_soon(victim).await;
         if refused {
             self.lost.push(victim);
         }
-        Ok((true, format!("node {victim}: {what}; it {}", if refused { "refused to start" } else { "continued" })))
+        Ok(Effect { is_real: true, note: format!("node {victim}: {what}; it {}", if refused { "refused to start" } else { "continued" }) })
     }
 
     /// Damages one file and returns a description. `None` when no file is long enough.
@@ -78,7 +80,7 @@ impl Nemesis<'_> {
 
     /// Damages the logs of all nodes, each in different entries, and follows the manual: creates a backup from the combined data and
     /// restores a new cluster from it.
-    pub(super) async fn damage_all(&mut self) -> anyhow::Result<(bool, String)> {
+    pub(super) async fn damage_all(&mut self) -> anyhow::Result<Effect> {
         let nodes = self.surviving_members();
         nodes.iter().for_each(|node| self.cluster.kill(*node));
         let folders: Vec<PathBuf> = nodes.iter().map(|node| self.cluster.data(*node).join("log")).collect();
@@ -102,7 +104,10 @@ impl Nemesis<'_> {
         }
         self.cluster.activate().await?;
         let is_real = damaged.iter().all(|count| *count > 0) && refused == nodes.len();
-        Ok((is_real, format!("frames damaged on each node: {damaged:?}; {refused} refused to start; restored from the data of all nodes")))
+        Ok(Effect {
+            is_real,
+            note: format!("frames damaged on each node: {damaged:?}; {refused} refused to start; restored from the data of all nodes"),
+        })
     }
 }
 

@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 
-use super::{Fault, Nemesis};
+use super::{Effect, Fault, Nemesis};
 use crate::cluster::run;
 
 /// How often a node that lost data is started while a node runs that knows what it acknowledged.
@@ -22,7 +22,7 @@ pub fn has_strace() -> bool {
 }
 
 impl Nemesis<'_> {
-    pub(super) async fn cut_power(&mut self, victims: &[u64]) -> anyhow::Result<(bool, String)> {
+    pub(super) async fn cut_power(&mut self, victims: &[u64]) -> anyhow::Result<Effect> {
         // The nodes are paused, so that all disks are cut at the same time.
         victims.iter().for_each(|node| self.cluster.signal(*node, libc::SIGSTOP));
         for node in victims {
@@ -34,28 +34,28 @@ impl Nemesis<'_> {
             self.disks[*node as usize - 1].reboot()?;
         }
         self.start_again(victims)?;
-        Ok((true, format!("nodes {victims:?}")))
+        Ok(Effect { is_real: true, note: format!("nodes {victims:?}") })
     }
 
-    pub(super) async fn fill_disk(&self, victim: u64) -> anyhow::Result<(bool, String)> {
+    pub(super) async fn fill_disk(&self, victim: u64) -> anyhow::Result<Effect> {
         let path = self.disks[victim as usize - 1].path().join("ballast");
         let filled = fill(&path);
         self.rest().await;
         fs::remove_file(&path)?;
-        Ok((filled? > 0, format!("node {victim}")))
+        Ok(Effect { is_real: filled? > 0, note: format!("node {victim}") })
     }
 
-    pub(super) async fn hang_disk(&self, victim: u64) -> anyhow::Result<(bool, String)> {
+    pub(super) async fn hang_disk(&self, victim: u64) -> anyhow::Result<Effect> {
         let mount = self.disks[victim as usize - 1].path();
         // The script thaws the disk itself: a process that waits for a frozen disk could not.
         let seconds = self.lasts.as_secs_f64();
         let script = format!("fsfreeze -f \"$0\" && sleep {seconds:.3}; fsfreeze -u \"$0\"");
         let mut frozen = Command::new("sh").arg("-c").arg(script).arg(mount).stdin(Stdio::null()).spawn()?;
         let status = tokio::task::spawn_blocking(move || frozen.wait()).await??;
-        Ok((status.success(), format!("node {victim}, {seconds:.1} s")))
+        Ok(Effect { is_real: status.success(), note: format!("node {victim}, {seconds:.1} s") })
     }
 
-    pub(super) async fn trace(&self, fault: Fault, victim: u64) -> anyhow::Result<(bool, String)> {
+    pub(super) async fn trace(&self, fault: Fault, victim: u64) -> anyhow::Result<Effect> {
         let pid = self.cluster.pid(victim).context("the node is not running")?;
         let inject = if fault == Fault::SlowSync { "delay_enter=200000" } else { "error=EIO:when=1+" };
         let mut command = Command::new("strace");
@@ -67,19 +67,19 @@ impl Nemesis<'_> {
         unsafe { libc::kill(strace.id() as i32, libc::SIGINT) };
         tokio::task::spawn_blocking(move || strace.wait()).await??;
         if fault == Fault::SlowSync {
-            return Ok((runs, format!("node {victim}")));
+            return Ok(Effect { is_real: runs, note: format!("node {victim}") });
         }
         // A failed sync ends the process, because it cannot know what is durable.
         let ended = !self.cluster.is_running(victim);
         self.cluster.kill(victim);
         self.cluster.spawn(victim)?;
-        Ok((ended, format!("node {victim} exited: {ended}")))
+        Ok(Effect { is_real: ended, note: format!("node {victim} exited: {ended}") })
     }
 
     /// A node is started repeatedly without data that it has acknowledged, while other nodes restart, too. At the end, the only other
     /// running nodes are those that were down when it acknowledged the data. Together with it they would be a majority of its shard that
     /// could decide a second time.
-    pub(super) async fn lose_data(&mut self, fault: Fault, victim: u64) -> anyhow::Result<(bool, String)> {
+    pub(super) async fn lose_data(&mut self, fault: Fault, victim: u64) -> anyhow::Result<Effect> {
         let data = self.cluster.data(victim).to_owned();
         let old = data.with_extension("old");
         self.copy_data(fault, victim, &old).await?;
@@ -117,7 +117,7 @@ impl Nemesis<'_> {
         for node in self.surviving_members() {
             self.wait_for(node).await?;
         }
-        Ok((true, format!("node {victim} was refused at each of {} starts", STARTS + 1)))
+        Ok(Effect { is_real: true, note: format!("node {victim} was refused at each of {} starts", STARTS + 1) })
     }
 
     /// Copies the current data of a node.
@@ -162,7 +162,7 @@ impl Nemesis<'_> {
         true
     }
 
-    pub(super) async fn lose_index(&self, victim: u64) -> anyhow::Result<(bool, String)> {
+    pub(super) async fn lose_index(&self, victim: u64) -> anyhow::Result<Effect> {
         self.cluster.kill(victim);
         let index = self.cluster.data(victim).join("search");
         let was_there = index.exists();
@@ -172,7 +172,7 @@ impl Nemesis<'_> {
         self.rest().await;
         self.cluster.spawn(victim)?;
         self.wait_for(victim).await?;
-        Ok((was_there, format!("node {victim}")))
+        Ok(Effect { is_real: was_there, note: format!("node {victim}") })
     }
 }
 

@@ -5,32 +5,32 @@ use std::time::Duration;
 use anyhow::{Context, ensure};
 use serde_json::Value;
 
-use super::Nemesis;
+use super::{Effect, Nemesis};
 use crate::cluster::Cluster;
 
 /// The timeout of a change of members, on a busy machine.
 const TIMEOUT: Duration = Duration::from_secs(120);
 
 impl Nemesis<'_> {
-    pub(super) async fn grow_and_shrink(&mut self, victim: u64) -> anyhow::Result<(bool, String)> {
+    pub(super) async fn grow_and_shrink(&mut self, victim: u64) -> anyhow::Result<Effect> {
         let joined = self.replace(victim).await?;
         self.rest().await;
         self.cluster.drain(victim).await.context("cannot drain the node")?;
         wait_for_member(self.cluster, victim, "drained", |member| member["voter_groups"] == 0 && member["leader_groups"] == 0).await?;
         self.cluster.remove(victim).await.context("cannot remove the node")?;
-        Ok((true, format!("node {joined} joined; node {victim} was drained and removed")))
+        Ok(Effect { is_real: true, note: format!("node {joined} joined; node {victim} was drained and removed") })
     }
 
-    pub(super) async fn replace_killed(&mut self, victim: u64) -> anyhow::Result<(bool, String)> {
+    pub(super) async fn replace_killed(&mut self, victim: u64) -> anyhow::Result<Effect> {
         self.cluster.kill(victim);
         let is_real = !self.cluster.is_running(victim);
         self.rest().await;
         self.cluster.remove(victim).await.context("cannot remove the node")?;
         let joined = self.replace(victim).await?;
-        Ok((is_real, format!("node {victim} was killed and replaced by node {joined}")))
+        Ok(Effect { is_real, note: format!("node {victim} was killed and replaced by node {joined}") })
     }
 
-    pub(super) async fn replace_wiped(&mut self, victim: u64) -> anyhow::Result<(bool, String)> {
+    pub(super) async fn replace_wiped(&mut self, victim: u64) -> anyhow::Result<Effect> {
         self.cluster.kill(victim);
         std::fs::remove_dir_all(self.cluster.data(victim))?;
         self.cluster.spawn(victim)?;
@@ -39,7 +39,7 @@ impl Nemesis<'_> {
         self.cluster.kill(victim);
         self.cluster.remove(victim).await.context("cannot remove the node")?;
         let joined = self.replace(victim).await?;
-        Ok((kept_out, format!("node {victim} lost its data, was refused, and was replaced by node {joined}")))
+        Ok(Effect { is_real: kept_out, note: format!("node {victim} lost its data, was refused, and was replaced by node {joined}") })
     }
 
     /// Adds a node to the shard of another one, and waits until it votes.

@@ -174,6 +174,14 @@ pub struct InjectedFault {
     pub without_writes: Option<Duration>,
 }
 
+/// What the injection of a fault did.
+struct Effect {
+    /// Whether an effect was observed.
+    is_real: bool,
+    /// Details for the report.
+    note: String,
+}
+
 impl Fault {
     /// Its name, as on the command line.
     pub fn name(self) -> String {
@@ -263,7 +271,7 @@ impl Nemesis<'_> {
             &format!("stop {}", fault.name()),
             json!({"node": victim, "error": outcome.as_ref().err().map(|error| format!("{error:#}"))}),
         );
-        let (is_real, note) = outcome?;
+        let Effect { is_real, note } = outcome?;
         Ok(InjectedFault { fault, from, to: self.recorder.now(), is_real, note, without_writes: None })
     }
 
@@ -285,7 +293,7 @@ impl Nemesis<'_> {
         leader.unwrap_or_else(|| *self.draw.pick(&living))
     }
 
-    async fn inject_at(&mut self, fault: Fault, victim: u64) -> anyhow::Result<(bool, String)> {
+    async fn inject_at(&mut self, fault: Fault, victim: u64) -> anyhow::Result<Effect> {
         match fault {
             Fault::Kill | Fault::KillLeader => self.kill(&[victim]).await,
             Fault::KillAll => self.kill(&self.surviving_members()).await,
@@ -338,12 +346,12 @@ impl Nemesis<'_> {
         tokio::time::sleep(self.lasts).await;
     }
 
-    async fn kill(&self, victims: &[u64]) -> anyhow::Result<(bool, String)> {
+    async fn kill(&self, victims: &[u64]) -> anyhow::Result<Effect> {
         victims.iter().for_each(|node| self.cluster.kill(*node));
         let is_real = victims.iter().all(|node| !self.cluster.is_running(*node));
         self.rest().await;
         self.start_again(victims)?;
-        Ok((is_real, format!("nodes {victims:?}")))
+        Ok(Effect { is_real, note: format!("nodes {victims:?}") })
     }
 
     /// Starts killed nodes, except those that a growing cluster has removed meanwhile.
@@ -351,22 +359,22 @@ impl Nemesis<'_> {
         self.cluster.nodes().into_iter().filter(|node| nodes.contains(node)).try_for_each(|node| self.cluster.spawn(node))
     }
 
-    async fn pause(&self, victim: u64) -> anyhow::Result<(bool, String)> {
+    async fn pause(&self, victim: u64) -> anyhow::Result<Effect> {
         self.cluster.signal(victim, libc::SIGSTOP);
         self.rest().await;
         let stat = self.cluster.pid(victim).and_then(|pid| std::fs::read_to_string(format!("/proc/{pid}/stat")).ok());
         self.cluster.signal(victim, libc::SIGCONT);
         let is_real = stat.is_some_and(|stat| stat.contains(") T "));
-        Ok((is_real, format!("node {victim}")))
+        Ok(Effect { is_real, note: format!("node {victim}") })
     }
 
-    async fn rolling_restart(&self) -> anyhow::Result<(bool, String)> {
+    async fn rolling_restart(&self) -> anyhow::Result<Effect> {
         for node in self.surviving_members() {
             self.cluster.stop(node).await?;
             self.cluster.spawn(node)?;
             self.wait_for(node).await?;
         }
-        Ok((true, "all nodes".into()))
+        Ok(Effect { is_real: true, note: "all nodes".into() })
     }
 
     /// Waits until a node is ready.
@@ -384,14 +392,14 @@ impl Nemesis<'_> {
         Ok(())
     }
 
-    async fn stop_provider(&self) -> anyhow::Result<(bool, String)> {
+    async fn stop_provider(&self) -> anyhow::Result<Effect> {
         self.cluster.kill_provider();
         self.rest().await;
         self.cluster.start_provider()?;
-        Ok((true, "killed and restarted".into()))
+        Ok(Effect { is_real: true, note: "killed and restarted".into() })
     }
 
-    async fn inject_provider_faults(&mut self) -> anyhow::Result<(bool, String)> {
+    async fn inject_provider_faults(&mut self) -> anyhow::Result<Effect> {
         let faults = json!({
             "seed": self.draw.below(1 << 32), "lost_answer": 0.1, "lost_request": 0.05, "slow": 0.1, "slow_ms": 1500, "decline": 0.1,
             "processing": 0.05, "capture_fails": 0.05, "duplicate_webhook": 0.2, "late_webhook": 0.2, "lost_webhook": 0.2,
@@ -401,6 +409,6 @@ impl Nemesis<'_> {
         let is_real = provider.control("faults", &money::merged(self.provider_settings.clone(), &faults)).await.is_ok();
         self.rest().await;
         provider.control("faults", &self.provider_settings).await.context("the provider's faults could not be switched off")?;
-        Ok((is_real, faults.to_string()))
+        Ok(Effect { is_real, note: faults.to_string() })
     }
 }

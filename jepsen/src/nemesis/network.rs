@@ -2,14 +2,14 @@
 
 use std::time::Duration;
 
-use super::{Fault, Nemesis};
+use super::{Effect, Fault, Nemesis};
 use crate::links::Link;
 use crate::namespaces::CLIENTS;
 
 pub(super) const CUT: Link = Link { is_cut: true, delay_ms: 0, jitter_ms: 0, reset_permille: 0 };
 
 impl Nemesis<'_> {
-    pub(super) async fn partition(&mut self, fault: Fault, victim: u64) -> anyhow::Result<(bool, String)> {
+    pub(super) async fn partition(&mut self, fault: Fault, victim: u64) -> anyhow::Result<Effect> {
         let before = self.cluster.network.affected_count();
         let cut = self.cuts(fault, victim);
         for (from, to) in &cut {
@@ -17,7 +17,7 @@ impl Nemesis<'_> {
         }
         self.rest().await;
         self.cluster.network.heal();
-        Ok((self.cluster.network.affected_count() > before, format!("cut {cut:?}")))
+        Ok(Effect { is_real: self.cluster.network.affected_count() > before, note: format!("cut {cut:?}") })
     }
 
     /// The directed links that a partition cuts.
@@ -54,18 +54,18 @@ impl Nemesis<'_> {
         }
     }
 
-    pub(super) async fn refuse_follower(&mut self, leader: u64) -> anyhow::Result<(bool, String)> {
+    pub(super) async fn refuse_follower(&mut self, leader: u64) -> anyhow::Result<Effect> {
         let before = self.cluster.network.affected_count();
         let mut others: Vec<u64> = self.surviving_members().into_iter().filter(|node| *node != leader).collect();
         self.draw.shuffle(&mut others);
-        let Some(&follower) = others.first() else { return Ok((false, "there is no follower".into())) };
+        let Some(&follower) = others.first() else { return Ok(Effect { is_real: false, note: "there is no follower".into() }) };
         self.cluster.network.set(follower, leader, Link { reset_permille: 1000, ..Link::default() });
         self.rest().await;
         self.cluster.network.heal();
-        Ok((self.cluster.network.affected_count() > before, format!("node {leader} refuses node {follower}")))
+        Ok(Effect { is_real: self.cluster.network.affected_count() > before, note: format!("node {leader} refuses node {follower}") })
     }
 
-    pub(super) async fn flap(&mut self, victim: u64) -> anyhow::Result<(bool, String)> {
+    pub(super) async fn flap(&mut self, victim: u64) -> anyhow::Result<Effect> {
         let before = self.cluster.network.affected_count();
         let until = tokio::time::Instant::now() + self.lasts;
         let mut times = 0;
@@ -79,10 +79,10 @@ impl Nemesis<'_> {
             tokio::time::sleep(Duration::from_millis(50 + self.draw.below(400))).await;
             times += 1;
         }
-        Ok((self.cluster.network.affected_count() > before, format!("node {victim}, {times} times")))
+        Ok(Effect { is_real: self.cluster.network.affected_count() > before, note: format!("node {victim}, {times} times") })
     }
 
-    pub(super) async fn degrade_links(&mut self, link: Link) -> anyhow::Result<(bool, String)> {
+    pub(super) async fn degrade_links(&mut self, link: Link) -> anyhow::Result<Effect> {
         let before = self.cluster.network.affected_count();
         let nodes = self.cluster.nodes();
         for from in &nodes {
@@ -90,7 +90,7 @@ impl Nemesis<'_> {
         }
         self.rest().await;
         self.cluster.network.heal();
-        Ok((self.cluster.network.affected_count() > before, format!("{link:?}")))
+        Ok(Effect { is_real: self.cluster.network.affected_count() > before, note: format!("{link:?}") })
     }
 }
 

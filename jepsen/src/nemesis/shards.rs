@@ -7,7 +7,7 @@ use serde_json::json;
 use tokio::time::Instant;
 
 use super::network::{CUT, between};
-use super::{Fault, Nemesis};
+use super::{Effect, Fault, Nemesis};
 use crate::check::read_availability::{OUTAGE_READ, Page};
 use crate::client::{CallResult, Http, Request};
 use crate::history::Kind;
@@ -19,7 +19,7 @@ const PAUSE: Duration = Duration::from_millis(100);
 
 impl Nemesis<'_> {
     /// Kills all nodes of the victim's shard, or separates them from the other nodes.
-    pub(super) async fn lose_shard(&mut self, fault: Fault, victim: u64) -> anyhow::Result<(bool, String)> {
+    pub(super) async fn lose_shard(&mut self, fault: Fault, victim: u64) -> anyhow::Result<Effect> {
         let (shard, members) = (self.cluster.shard(victim), self.surviving_members());
         // Nothing is promised about a node that is still starting when half of the cluster goes away.
         self.cluster.wait_ready(&members).await?;
@@ -34,11 +34,11 @@ impl Nemesis<'_> {
         let note = format!("shard {shard}, nodes {victims:?}");
         if fault == Fault::IsolateShard {
             self.cluster.network.heal();
-            return Ok((self.cluster.network.affected_count() > before, note));
+            return Ok(Effect { is_real: self.cluster.network.affected_count() > before, note });
         }
         let is_real = victims.iter().all(|node| !self.cluster.is_running(*node));
         self.start_again(&victims)?;
-        Ok((is_real, note))
+        Ok(Effect { is_real, note })
     }
 
     /// Reads a page at a node until it has the promised status or the time is over, and records the last status.

@@ -79,7 +79,7 @@ impl RefundPolicy {
             return Some(InvalidField::new("/keep_bps", "at most 10,000 basis points"));
         }
         let limit = crate::limits::PRICE_MAX;
-        (self.keep_fixed > limit).then_some(InvalidField::new("/keep_fixed", "at most 1,000,000,000,000 minor units"))
+        (self.keep_fixed > limit).then(|| InvalidField::new("/keep_fixed", "at most 1,000,000,000,000 minor units"))
     }
 }
 

@@ -189,9 +189,8 @@ pub fn normalize(text: &str) -> Option<String> {
 
 /// Whether a text is a valid, normalised code, as far as that can be decided without Unicode's tables.
 pub fn is_normalized(code: &str) -> bool {
-    let (least, most) = CODE_CHARS.into_inner();
     let fits = |letter: char| matches!(letter, 'A'..='Z' | '0'..='9' | '-' | '_' | '\u{a1}'..);
-    (least..=most).contains(&code.chars().count()) && code.chars().all(fits)
+    CODE_CHARS.contains(&code.chars().count()) && code.chars().all(fits)
 }
 
 /// Divides a discount among tickets in proportion to their prices, in whole minor units. It rounds the cumulative discount, so each share

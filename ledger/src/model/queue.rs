@@ -339,16 +339,16 @@ mod tests {
             terms.invalid_field().map(|field| field.pointer)
         };
         assert_eq!(fault(|_| ()), None);
-        assert_eq!(fault(|terms| terms.identities = vec![]), Some("/identities"));
-        assert_eq!(fault(|terms| terms.identities = vec![Identity::Mail; 2]), Some("/identities"));
-        assert_eq!(fault(|terms| terms.opened_before = Some(Timestamp(1))), Some("/opened_before"));
+        assert_eq!(fault(|terms| terms.identities = vec![]).as_deref(), Some("/identities"));
+        assert_eq!(fault(|terms| terms.identities = vec![Identity::Mail; 2]).as_deref(), Some("/identities"));
+        assert_eq!(fault(|terms| terms.opened_before = Some(Timestamp(1))).as_deref(), Some("/opened_before"));
         assert_eq!(fault(|terms| (terms.opened_before, terms.identities) = (Some(Timestamp(1)), vec![Identity::Account])), None);
-        assert_eq!(fault(|terms| terms.active_max = 0), Some("/active_max"));
-        assert_eq!(fault(|terms| terms.rate_max = 0), Some("/rate_max"));
-        assert_eq!(fault(|terms| terms.session = Millis(9_999)), Some("/session"));
-        assert_eq!(fault(|terms| terms.session = Millis::from_mins(61)), Some("/session"));
-        assert_eq!(fault(|terms| terms.spread = Millis::from_mins(11)), Some("/spread"));
-        assert_eq!(fault(|terms| terms.beacon = Some(String::new())), Some("/beacon"));
-        assert_eq!(fault(|terms| terms.beacon = Some("lottery".into())), Some("/beacon"));
+        assert_eq!(fault(|terms| terms.active_max = 0).as_deref(), Some("/active_max"));
+        assert_eq!(fault(|terms| terms.rate_max = 0).as_deref(), Some("/rate_max"));
+        assert_eq!(fault(|terms| terms.session = Millis(9_999)).as_deref(), Some("/session"));
+        assert_eq!(fault(|terms| terms.session = Millis::from_mins(61)).as_deref(), Some("/session"));
+        assert_eq!(fault(|terms| terms.spread = Millis::from_mins(11)).as_deref(), Some("/spread"));
+        assert_eq!(fault(|terms| terms.beacon = Some(String::new())).as_deref(), Some("/beacon"));
+        assert_eq!(fault(|terms| terms.beacon = Some("lottery".into())).as_deref(), Some("/beacon"));
     }
 }

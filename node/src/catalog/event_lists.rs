@@ -15,8 +15,14 @@ use boxoffice_ledger::time::Timestamp;
 use boxoffice_search::{DateChoice, fold};
 use parking_lot::Mutex;
 
-/// An event's position in an order: two numbers, a name and its id. The lowest is first; no two are equal.
-pub type Rank = (u64, u64, String, EventId);
+/// An event's position in an order, compared field by field. The lowest is first; no two are equal.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Rank {
+    pub primary: u64,
+    pub secondary: u64,
+    pub name: String,
+    pub event: EventId,
+}
 
 /// Bytes of a name that are compared.
 const NAME_BYTES: usize = 128;
@@ -76,7 +82,7 @@ impl FilterFields {
             is_sold_out: !self.available,
             is_off_sale: self.on_sale_from.is_none_or(|from| from > now),
             starts_at_us: self.starts_at.0,
-            id: self.soonest.3.0,
+            id: self.soonest.event.0,
         }
     }
 
@@ -138,19 +144,19 @@ impl Popular {
         });
         let mut collapsed = HashMap::new();
         let listed = order.range((after.map_or(Unbounded, Excluded), Unbounded)).filter_map(|rank| {
-            let line = orders.lines.get(&rank.3).filter(|line| wanted.fits(line))?;
+            let line = orders.lines.get(&rank.event).filter(|line| wanted.fits(line))?;
             let Some(key) = line.series.as_deref().filter(|_| filter.collapse) else {
-                return passes(rank.3).then(|| (rank.clone(), rank.3));
+                return passes(rank.event).then(|| (rank.clone(), rank.event));
             };
             let (ranked, shown) = (*collapsed.entry(key).or_insert_with(|| orders.collapse(key, &wanted, &passes)))?;
-            (ranked == rank.3).then(|| (rank.clone(), shown))
+            (ranked == rank.event).then(|| (rank.clone(), shown))
         });
         listed.take(limit + 1).collect()
     }
 
     /// The number of dates of a series that are not over, apart from one event.
     pub fn more_dates(&self, series: &str, except: EventId, now: Timestamp) -> usize {
-        self.orders.lock().dates(series).filter(|line| line.over_at > now && line.soonest.3 != except).count()
+        self.orders.lock().dates(series).filter(|line| line.over_at > now && line.soonest.event != except).count()
     }
 }
 
@@ -163,7 +169,7 @@ impl Orders {
     /// series ranks as its most popular date. Neither depends on the cursor, so a series is on one page only.
     fn collapse(&self, series: &str, wanted: &Wanted<'_>, passes: impl Fn(EventId) -> bool) -> Option<(EventId, EventId)> {
         let mut dates: Vec<&FilterFields> = self.dates(series).filter(|line| wanted.fits(line)).collect();
-        let first = |dates: &[&FilterFields]| dates.iter().map(|line| line.soonest.3).find(|id| passes(*id));
+        let first = |dates: &[&FilterFields]| dates.iter().map(|line| line.soonest.event).find(|id| passes(*id));
         dates.sort_unstable_by_key(|line| line.choice(wanted.now));
         let shown = first(&dates)?;
         if wanted.filter.sort != Sort::Popular {
@@ -215,9 +221,9 @@ impl Orders {
         // An event without a date comes last, and is not found under its old one.
         let start = event.expected_start();
         let line = FilterFields {
-            popular: (u64::MAX - catalog.demand(event.id).0, start.0, String::new(), event.id),
-            soonest: (start.0, 0, String::new(), event.id),
-            named: (0, 0, name_rank(&event.name), event.id),
+            popular: Rank { primary: u64::MAX - catalog.demand(event.id).0, secondary: start.0, name: String::new(), event: event.id },
+            soonest: Rank { primary: start.0, secondary: 0, name: String::new(), event: event.id },
+            named: Rank { primary: 0, secondary: 0, name: name_rank(&event.name), event: event.id },
             city: self.word(catalog.venue(event.venue).map_or("", |venue| &venue.city)),
             category: self.word(&event.category),
             venue: event.venue,

@@ -47,6 +47,15 @@ pub struct Pacer {
     postponed: AtomicU64,
 }
 
+/// How often the provider's rate limit was reached.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Limited {
+    /// Requests that got a 429.
+    pub refused: u64,
+    /// Times that a payment had to wait.
+    pub postponed: u64,
+}
+
 /// When the next request may be sent; `None` = at once.
 #[derive(Default)]
 struct Schedule(Option<Instant>);
@@ -97,9 +106,8 @@ impl Pacer {
         Self { limits, ..Self::default() }
     }
 
-    /// The numbers of requests that got a 429, and of times that a payment had to wait.
-    pub fn limited(&self) -> (u64, u64) {
-        (self.refused.load(Relaxed), self.postponed.load(Relaxed))
+    pub fn limited(&self) -> Limited {
+        Limited { refused: self.refused.load(Relaxed), postponed: self.postponed.load(Relaxed) }
     }
 
     /// Reserves a request within the configured limits, and returns the time until it may be sent. `None` if that is more than `ahead`.
@@ -195,6 +203,6 @@ mod tests {
                 _ => accepted.push(Instant::now()),
             }
         }
-        assert!(accepted.len() > 60 * 20 && pacer.limited().0 < 60, "{} accepted, {:?}", accepted.len(), pacer.limited());
+        assert!(accepted.len() > 60 * 20 && pacer.limited().refused < 60, "{} accepted, {:?}", accepted.len(), pacer.limited());
     }
 }

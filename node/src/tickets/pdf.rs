@@ -88,7 +88,7 @@ impl Page {
         let unit = side / (symbol.width + 4) as f32;
         // Whole numbers are short, and quick to write.
         self.content.save_state().set_fill_gray(0.0).transform([unit, 0.0, 0.0, -unit, x + 2.0 * unit, y + side - 2.0 * unit]);
-        symbol.runs().for_each(|(column, row, length)| _ = self.content.rect(column as f32, row as f32, length as f32, 1.0));
+        symbol.runs().for_each(|run| _ = self.content.rect(run.x as f32, run.y as f32, run.length as f32, 1.0));
         self.content.fill_nonzero().restore_state();
     }
 

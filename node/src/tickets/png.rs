@@ -2,7 +2,7 @@
 
 use png::{BitDepth, Compression, Encoder, Filter};
 
-use super::qr::Symbol;
+use super::qr::{Run, Symbol};
 use super::svg::QUIET;
 
 /// Width and height of a module, in pixels. A pixel is a bit, so each row of a module is a byte.
@@ -12,7 +12,7 @@ const MODULE: usize = 8;
 pub fn draw(symbol: &Symbol) -> Option<Vec<u8>> {
     let modules = symbol.width + 2 * QUIET;
     let mut rows = vec![vec![u8::MAX; modules]; modules];
-    symbol.runs().for_each(|(x, y, length)| rows[y + QUIET][x + QUIET..][..length].fill(0));
+    symbol.runs().for_each(|Run { x, y, length }| rows[y + QUIET][x + QUIET..][..length].fill(0));
     let pixels = rows.iter().flat_map(|row| [row.as_slice(); MODULE]).collect::<Vec<_>>().concat();
     let (mut png, side) = (Vec::new(), u32::try_from(modules * MODULE).ok()?);
     let mut encoder = Encoder::new(&mut png, side, side);

@@ -9,6 +9,13 @@ pub struct Symbol {
     dark: Vec<bool>,
 }
 
+/// Dark modules next to each other in a row.
+pub struct Run {
+    pub x: usize,
+    pub y: usize,
+    pub length: usize,
+}
+
 impl Symbol {
     /// The symbol of a text, which stays readable when about 15 % of its area is damaged. `None` when the text is too long.
     pub fn of(text: &str) -> Option<Self> {
@@ -16,15 +23,15 @@ impl Symbol {
         Some(Self { width: code.size, dark: code.data[..code.size * code.size].iter().map(|module| module.value()).collect() })
     }
 
-    /// Runs of dark modules as (column, row, length). These are fewer shapes than single modules, and leave no thin lines between them.
-    pub fn runs(&self) -> impl Iterator<Item = (usize, usize, usize)> + '_ {
+    /// Runs of dark modules. These are fewer shapes than single modules, and leave no thin lines between them.
+    pub fn runs(&self) -> impl Iterator<Item = Run> + '_ {
         self.dark.chunks(self.width).enumerate().flat_map(|(y, row)| {
             let mut x = 0;
             std::iter::from_fn(move || {
                 x += row[x..].iter().position(|dark| *dark)?;
                 let length = row[x..].iter().take_while(|dark| **dark).count();
                 x += length;
-                Some((x - length, y, length))
+                Some(Run { x: x - length, y, length })
             })
         })
     }

@@ -5,6 +5,7 @@ use std::fmt::Write as _;
 use askama::filters::{Html, escape};
 
 use super::Printed;
+use super::qr::Run;
 use crate::texts::args;
 
 /// Width of the quiet zone in modules, as the standard requires.
@@ -19,7 +20,7 @@ pub fn draw(printed: &Printed<'_>) -> Option<String> {
     // XML does not allow control characters, even if they are escaped.
     let Ok(title) = escape(title.replace(|letter: char| letter.is_control() || matches!(letter, '\u{fffe}' | '\u{ffff}'), " "), Html);
     let mut path = String::with_capacity(symbol.width * symbol.width * 4);
-    for (x, y, length) in symbol.runs() {
+    for Run { x, y, length } in symbol.runs() {
         write!(path, "M{} {}h{length}v1h-{length}z", x + QUIET, y + QUIET).ok()?;
     }
     Some(format!(

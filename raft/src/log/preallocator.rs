@@ -44,7 +44,7 @@ impl Preallocator {
                 Next::Wait => self.shared.options.space_check,
                 Next::Stop => break,
             };
-            let _woken = tokio::time::timeout(pause, self.shared.keep.notified()).await;
+            let _woken = tokio::time::timeout(pause, self.shared.preallocate.notified()).await;
         }
     }
 
@@ -78,7 +78,7 @@ impl Preallocator {
         self.shared.stats.free_bytes.store(free, Relaxed);
         self.shared.set_full(free < options.free_bytes_min);
         let Some(mut making) = self.making.take() else {
-            let (_, _, spares) = self.shared.segments.totals();
+            let spares = self.shared.segments.totals().spares;
             if spares < SPARES && free >= options.free_bytes_min.saturating_add(options.segment_bytes) {
                 self.making = Some(self.shared.segments.make(options.segment_bytes)?);
                 return Ok(Next::After(Duration::ZERO));

@@ -24,7 +24,7 @@ pub(super) fn read(shared: &Shared, cell: &Cell, range: &Range<u64>, bytes_max: 
         };
         match read_locations(shared, cell.group, &places) {
             Ok(entries) => return Ok(entries),
-            Err((index, place, error)) => {
+            Err(UnreadableEntry { index, place, error }) => {
                 // The segment may have been recycled, or the entry moved, after the lookup. Then look it up again.
                 if cell.memory.lock().is_at(index, place) {
                     return Err(error);
@@ -34,18 +34,32 @@ pub(super) fn read(shared: &Shared, cell: &Cell, range: &Range<u64>, bytes_max: 
     }
 }
 
+pub(super) struct UnreadableEntry {
+    pub index: u64,
+    pub place: Slot,
+    pub error: LogError,
+}
+
 /// Reads entries at their locations, in order. An error names the entry that failed.
-pub(super) fn read_locations(shared: &Shared, group: u32, places: &[(EntryId, Slot)]) -> Result<Vec<Entry>, (u64, Slot, LogError)> {
+pub(super) fn read_locations(shared: &Shared, group: u32, places: &[(EntryId, Slot)]) -> Result<Vec<Entry>, UnreadableEntry> {
     let mut entries = Vec::with_capacity(places.len());
     let mut rest = places;
     while let Some((first, place)) = rest.first() {
         let count = span(rest);
         let (now, later) = rest.split_at(count);
         let (start, end) = (place.offset(), end(now[count - 1].1));
-        let bytes = read_span(shared, group, place.segment(), start, end).map_err(|error| (first.index, *place, error))?;
+        let bytes = read_span(shared, group, place.segment(), start, end).map_err(|error| UnreadableEntry {
+            index: first.index,
+            place: *place,
+            error,
+        })?;
         for (id, place) in now {
             let at = usize::try_from(place.offset() - start).expect("a span fits into memory");
-            let payload = check(&bytes, at, group, *id, *place).ok_or_else(|| (id.index, *place, damaged(group, *id, *place)))?;
+            let payload = check(&bytes, at, group, *id, *place).ok_or_else(|| UnreadableEntry {
+                index: id.index,
+                place: *place,
+                error: damaged(group, *id, *place),
+            })?;
             entries.push(Entry { id: *id, payload });
         }
         rest = later;

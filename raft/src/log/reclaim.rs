@@ -5,7 +5,7 @@
 
 use super::format::{self, ENTRIES_HEADER, ENTRY_HEADER, FrameKind};
 use super::memory::Slot;
-use super::reader::read_locations;
+use super::reader::{UnreadableEntry, read_locations};
 use super::stats::add;
 use super::types::{Entry, EntryId, LogError};
 use super::writer::Writer;
@@ -33,9 +33,9 @@ impl Writer {
             retired = true;
         }
         if retired {
-            self.shared.keep.notify_one();
+            self.shared.preallocate.notify_one();
         }
-        let (_, bytes, _) = segments.totals();
+        let bytes = segments.totals().live_bytes;
         let over = bytes > self.shared.options.reclaim_bytes;
         self.relocation = over;
         let oldest = segments.oldest().filter(|oldest| over && *oldest != self.active.number);
@@ -62,7 +62,7 @@ impl Writer {
             return Ok(false);
         }
         let options = &self.shared.options;
-        let (_, bytes, _) = self.shared.segments.totals();
+        let bytes = self.shared.segments.totals().live_bytes;
         let slack = (options.reclaim_bytes / 4).max(options.segment_bytes);
         let Some(oldest) = self.shared.segments.oldest().filter(|oldest| *oldest != self.active.number) else { return Ok(false) };
         let size = self.shared.segments.get(oldest).map_or(0, |segment| segment.bytes);
@@ -95,7 +95,7 @@ impl Writer {
                 places.truncate(count);
                 let entries = match read_locations(&self.shared, *group, &places) {
                     Ok(entries) => entries,
-                    Err((index, _, error)) => {
+                    Err(UnreadableEntry { index, error, .. }) => {
                         tracing::error!(%error, group, index, "failed to move an old log entry, keeping its segment");
                         continue;
                     }

@@ -96,6 +96,6 @@ impl Salvage {
             wanted.push((EntryId { term: place.term, node: place.node, index }, place.slot));
             next += 1;
         }
-        reader::read_locations(&self.shared, group, &wanted).map_err(|(_, _, error)| error)
+        reader::read_locations(&self.shared, group, &wanted).map_err(|entry| entry.error)
     }
 }

@@ -18,6 +18,13 @@ pub(super) const PIECE: usize = 1 << 20;
 /// Maximum number of spares. Further ones are deleted.
 const SPARES_MAX: usize = 2;
 
+/// How many segments there are.
+pub(super) struct Totals {
+    pub live: u64,
+    pub live_bytes: u64,
+    pub spares: u64,
+}
+
 /// All files of a log.
 pub(super) struct Segments {
     disk: Arc<dyn Disk>,
@@ -105,10 +112,13 @@ impl Segments {
         self.inner.lock().live.keys().next().copied()
     }
 
-    /// Number of live segments, their size in bytes, and number of spares.
-    pub fn totals(&self) -> (u64, u64, u64) {
+    pub fn totals(&self) -> Totals {
         let inner = self.inner.lock();
-        (inner.live.len() as u64, inner.live.values().map(|segment| segment.bytes).sum(), inner.spares.len() as u64)
+        Totals {
+            live: inner.live.len() as u64,
+            live_bytes: inner.live.values().map(|segment| segment.bytes).sum(),
+            spares: inner.spares.len() as u64,
+        }
     }
 
     /// Deletes a segment in which nothing was ever durable.

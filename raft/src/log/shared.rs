@@ -13,7 +13,7 @@ use tokio::sync::Notify;
 use tokio::time::Instant;
 
 use super::memory::{Cell, Memory, cell};
-use super::segments::Segments;
+use super::segments::{Segments, Totals};
 use super::stats::Stats;
 use super::types::{Done, Entry, EntryId, LogError, LogOptions, LogStats, Vote};
 use crate::disk::Disk;
@@ -116,7 +116,7 @@ pub(super) struct Shared {
     /// Wakes the writer.
     pub work: Notify,
     /// Wakes the preallocator.
-    pub keep: Notify,
+    pub preallocate: Notify,
     full: AtomicBool,
     pub pinning: Mutex<Vec<u32>>,
     loops: Mutex<Loops>,
@@ -151,7 +151,7 @@ impl Shared {
             queued_bytes: AtomicU64::new(0),
             step_began: Mutex::default(),
             work: Notify::new(),
-            keep: Notify::new(),
+            preallocate: Notify::new(),
             full: AtomicBool::new(false),
             pinning: Mutex::default(),
             loops: Mutex::new(Loops { running: 0, lock: Some(lock) }),
@@ -239,7 +239,7 @@ impl Shared {
         }
         drop(queue);
         self.work.notify_one();
-        self.keep.notify_one();
+        self.preallocate.notify_one();
         drained
     }
 
@@ -276,7 +276,7 @@ impl Shared {
     /// Counters and sizes.
     pub fn stats(&self) -> LogStats {
         let stats = &self.stats;
-        let (segments, segment_bytes, spares) = self.segments.totals();
+        let Totals { live: segments, live_bytes: segment_bytes, spares } = self.segments.totals();
         let fsync = stats.fsync.read();
         LogStats {
             fsyncs: fsync.count(),

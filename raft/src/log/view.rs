@@ -53,6 +53,6 @@ impl LogView {
             first || bytes <= bytes_max
         };
         let places: Vec<_> = known.entries_from(from).take(count).take_while(fits).collect();
-        reader::read_locations(&self.shared, group, &places).map_err(|(_, _, error)| error)
+        reader::read_locations(&self.shared, group, &places).map_err(|entry| entry.error)
     }
 }

@@ -147,7 +147,7 @@ impl Writer {
     fn handle_write_error(&mut self, error: LogError, closing: bool) -> Step {
         if error.is_full() && !closing {
             self.shared.set_full(true);
-            self.shared.keep.notify_one();
+            self.shared.preallocate.notify_one();
             return Step::Blocked;
         }
         self.stopped = true;
@@ -234,7 +234,7 @@ impl Writer {
         if let Some(segment) = self.next.take() {
             self.active = ActiveSegment { number, segment, offset: 0, frames: 0, sealed: false };
         }
-        self.shared.keep.notify_one();
+        self.shared.preallocate.notify_one();
         Ok(())
     }
 

@@ -10,7 +10,7 @@ use boxoffice_ledger::model::orders::{DisputeState, failure};
 use boxoffice_ledger::money::{Currency, Money};
 use boxoffice_ledger::states::RefundState;
 use boxoffice_node::payments::events::Subject;
-use boxoffice_node::payments::pacer::Pacer;
+use boxoffice_node::payments::pacer::{Limited, Pacer};
 use boxoffice_node::payments::stripe::{Access, StripeProvider};
 use boxoffice_node::payments::{Charge, NewRefund, NoResponse, Origin, PaymentProvider, ProviderAttempt, ProviderStatus, Refunding};
 use boxoffice_tests::binary;
@@ -296,10 +296,10 @@ async fn a_payment_that_is_refused_for_the_rate_succeeds_later() {
     let paid = charge(1, "pm_test_ok");
     bench.provider.set_faults(&json!({"too_many": 1.0})).await;
     assert_eq!(bench.stripe.authorize(&paid).await, Ok((ProviderStatus::RateLimited, String::new())));
-    assert_eq!(bench.pacer.limited(), (1, 0), "fewer people are let in from queues");
+    assert_eq!(bench.pacer.limited(), Limited { refused: 1, postponed: 0 }, "fewer people are let in from queues");
     bench.provider.set_faults(&json!({})).await;
     assert_eq!(bench.captured(&paid).await.0, CAPTURED);
-    assert_eq!(bench.pacer.limited(), (1, 0));
+    assert_eq!(bench.pacer.limited(), Limited { refused: 1, postponed: 0 });
 }
 
 #[tokio::test]

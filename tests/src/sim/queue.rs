@@ -9,7 +9,7 @@ use boxoffice_ledger::model::merkle::TILE;
 use boxoffice_ledger::model::queue::{CLOSE_DELAY, Identity, QueueReason, unpack};
 use boxoffice_ledger::outcome::Rejection;
 use boxoffice_ledger::seats::QueueState;
-use jepsen::check::queue::{Enter, Entry, Join, Poll, QueueObservations, QueuePlace, Record};
+use jepsen::check::queue::{Enter, Entry, Join, Poll, QueueObservations, QueuePlace, Record, Violation};
 use jepsen::queue::{Draw, Published};
 use parking_lot::Mutex;
 use tokio::time::{Instant, sleep};
@@ -149,7 +149,7 @@ impl Queue {
             return world.trace.violation("stuck", "a node does not have the join list, although there are no faults".to_owned());
         };
         let seen = QueueObservations { record, ..self.seen.lock().clone() };
-        for (name, detail, _) in seen.violations() {
+        for Violation { name, detail, .. } in seen.violations() {
             if name != "queue_did_not_open" || self.should_be_closed(world, &rng).await {
                 world.trace.violation(name, detail);
             }

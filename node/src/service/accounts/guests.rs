@@ -15,6 +15,7 @@ use crate::accounts::credentials::{Kind, Named};
 use crate::mail::{Email, notices};
 use crate::new_id;
 use crate::service::shards::AccountState;
+use crate::service::tickets::my_tickets::Undelivered;
 use crate::service::{Service, linearizable, refused};
 use crate::texts::args;
 
@@ -189,7 +190,7 @@ impl Service {
     /// Valid tickets of a guest, from the guest's group and from the outboxes of the event groups.
     async fn tickets_of_guest(&self, cx: Context, guest: UserId) -> BackendResult<Vec<(EventId, TicketId)>> {
         let cx = linearizable(cx);
-        let (pending, complete) = self.undelivered(cx, guest).await;
+        let Undelivered { tickets: pending, complete } = self.undelivered(cx, guest).await;
         if !complete {
             return Err(Failure::NoQuorum(1000));
         }

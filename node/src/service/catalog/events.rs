@@ -44,7 +44,7 @@ impl Events for Service {
         let mut ranks = self.catalog.popular.page(filter, self.clock(), after, limit, passes);
         let more = ranks.len() > limit;
         ranks.truncate(limit);
-        let next = if more { ranks.last().map(|((first, second, name, id), _)| format!("{first}.{second}.{id}.{name}")) } else { None };
+        let next = if more { ranks.last().map(|(rank, _)| format_rank(rank)) } else { None };
         // Leave out events that were cancelled in the meantime.
         let views = ranks.iter().filter_map(|(_, id)| self.event_view(*id));
         let items = views.filter(|view| view.event.status == EventStatus::Published).collect();
@@ -360,13 +360,19 @@ pub fn bad_cursor() -> Failure {
     invalid("/cursor", "bad_cursor", "use the next_cursor of the previous page, unchanged")
 }
 
+fn format_rank(Rank { primary, secondary, name, event }: &Rank) -> String {
+    format!("{primary}.{secondary}.{event}.{name}")
+}
+
 fn parse_rank(text: &str) -> BackendResult<Rank> {
     let mut parts = text.splitn(4, '.');
     let mut number = || parts.next().and_then(|part| part.parse::<u64>().ok());
     let (first, second) = (number(), number());
     let id = parts.next().and_then(|id| EventId::parse(id).ok());
     match (first, second, id) {
-        (Some(first), Some(second), Some(id)) => Ok((first, second, parts.next().unwrap_or_default().to_owned(), id)),
+        (Some(primary), Some(secondary), Some(event)) => {
+            Ok(Rank { primary, secondary, name: parts.next().unwrap_or_default().to_owned(), event })
+        }
         _ => Err(bad_cursor()),
     }
 }

@@ -13,7 +13,7 @@ use boxoffice_ledger::command::CatalogCommand;
 use boxoffice_ledger::model::members::{MemberCommand, MemberState, Members};
 
 use super::new_replicas::NewReplicas;
-use super::registry::target_members;
+use super::registry::{Placement, target_members};
 use crate::service::workers::{PAUSE, context, leads_catalog, write};
 use crate::service::{GroupMembers, Service};
 
@@ -119,7 +119,8 @@ async fn converge(service: &Service, group: GroupId, later: &BTreeSet<NodeId>, n
         // the step that has set them, even if another node leads the catalog by now.
         let known = service.ask(context(), group).members().await.map_err(no_holder)?.value;
         service.barrier(context(), CATALOG).await.map_err(|_| "the catalog has no quorum")?;
-        let (voters, mut members) = target_members(service.replicas.catalog.read().members(), group).ok_or("it has no active node")?;
+        let Placement { voters, mut members } =
+            target_members(service.replicas.catalog.read().members(), group).ok_or("it has no active node")?;
         members.retain(|node| voters.contains(node) || !later.contains(node) || has_member(&known, node.0));
         let [voters, members] = [voters, members].map(|nodes| nodes.into_iter().map(|node| node.0).collect::<Vec<_>>());
         if step == 0 && !needs_proof && is_as_wanted(&known, &voters, &members) {

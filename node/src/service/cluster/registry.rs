@@ -18,12 +18,19 @@ const VOTERS_MAX: usize = 5;
 /// How often the registry is read.
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
+/// The nodes that have a replica of a group.
+pub struct Placement {
+    pub voters: BTreeSet<NodeId>,
+    /// Voters and learners.
+    pub members: BTreeSet<NodeId>,
+}
+
 /// The voters and the members that a group should have. Every present member whose shard has the group has a replica. Of the active ones,
 /// as many vote as improve fault tolerance; each group has a different set, so that votes and leaders spread. `None` while none is active.
-pub fn target_members(members: &Members, group: GroupId) -> Option<(BTreeSet<NodeId>, BTreeSet<NodeId>)> {
+pub fn target_members(members: &Members, group: GroupId) -> Option<Placement> {
     let voters = voters(&candidates(members, group), group);
     let holders = members.present().filter(|member| member.holds(group.0)).map(|member| NodeId(member.node));
-    (!voters.is_empty()).then(|| (voters, holders.collect()))
+    (!voters.is_empty()).then(|| Placement { voters, members: holders.collect() })
 }
 
 /// The active holders of a group. Their shards take turns, so that the voters of the catalog are in as many shards as possible.

@@ -8,6 +8,7 @@ use boxoffice_ledger::ids::RefundId;
 use boxoffice_ledger::states::AttemptState;
 use boxoffice_ledger::time::Timestamp;
 
+use crate::payments::pacer::Limited;
 use crate::service::Service;
 
 /// The most open items of one kind that are read in each group, so that a large backlog does not delay bookings.
@@ -22,7 +23,7 @@ const KINDS: [&str; 6] = ["authorization", "capture", "cancellation", "refund", 
 impl Service {
     pub fn of_payments(&self) -> Vec<Metric> {
         let (requests, events) = (self.payments.provider.requests(), &self.payments.event_stats);
-        let (refused, late) = self.payments.pacer.limited();
+        let Limited { refused, postponed: late } = self.payments.pacer.limited();
         let has_error = requests.account_error_at.is_some_and(|at| at.elapsed() < ACCOUNT_ERROR_TIME);
         let age = events.caught_up_at.lock().map_or(0.0, |at| at.elapsed().as_secs_f64());
         let webhooks =

@@ -1,6 +1,6 @@
 //! Tickets, their delivery to accounts, transfers and scans.
 
-mod my_tickets;
+pub mod my_tickets;
 pub mod outbox_worker;
 mod scan;
 mod transfer;

@@ -43,7 +43,8 @@ impl Tickets for Service {
         cursor: Option<&str>,
     ) -> BackendResult<Read<TicketPage>> {
         let after = cursor.map(|text| TicketId::parse(text).map_err(|_| bad_cursor())).transpose()?;
-        let (mut waiting, complete) = if after.is_none() { self.undelivered(cx, caller.user).await } else { (Vec::new(), true) };
+        let Undelivered { tickets: mut waiting, complete } =
+            if after.is_none() { self.undelivered(cx, caller.user).await } else { Undelivered { tickets: Vec::new(), complete: true } };
         let group = self.user_group(caller.user);
         let (revision, age_ms) = self.fresh(cx, group).await?;
         waiting.retain(|ticket| self.fits(ticket, filter));
@@ -105,6 +106,13 @@ impl Tickets for Service {
     }
 }
 
+/// Tickets that are on their way to an account.
+pub struct Undelivered {
+    pub tickets: Vec<TicketRecord>,
+    /// Whether every event group could be read.
+    pub complete: bool,
+}
+
 impl Service {
     fn fits(&self, ticket: &TicketRecord, filter: TicketFilter) -> bool {
         if filter.event.is_some_and(|event| event != ticket.event) {
@@ -135,14 +143,14 @@ impl Service {
         Ok(Read { value: self.ticket_view(cx, ticket, pending).await?, revision, age_ms })
     }
 
-    /// The user's tickets in the outboxes of all event groups, newest first, and whether every group could be read.
-    pub async fn undelivered(&self, cx: Context, user: UserId) -> (Vec<TicketRecord>, bool) {
+    /// The user's tickets in the outboxes of all event groups, newest first.
+    pub async fn undelivered(&self, cx: Context, user: UserId) -> Undelivered {
         let asked = futures::future::join_all(self.counts.event_groups().map(|group| self.undelivered_in(cx, group, user))).await;
         let complete = asked.iter().all(Result::is_ok);
         let mut tickets: Vec<TicketRecord> = asked.into_iter().flatten().flat_map(|read| read.value).collect();
         tickets.sort_by(|left, right| right.id.cmp(&left.id).then(right.epoch.cmp(&left.epoch)));
         tickets.dedup_by_key(|ticket| ticket.id);
-        (tickets, complete)
+        Undelivered { tickets, complete }
     }
 
     async fn undelivered_in(&self, cx: Context, group: GroupId, user: UserId) -> BackendResult<Read<Vec<TicketRecord>>> {
