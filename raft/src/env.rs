@@ -9,6 +9,7 @@ use boxoffice_macros::async_trait;
 use tokio::sync::watch;
 
 use crate::disk::{Disk, RealDisk};
+
 use crate::log::{OnFatal, Spawn};
 use crate::peers::address_book::AddressBook;
 use crate::proto;
@@ -29,7 +30,16 @@ pub struct Env {
     pub log_loops: Option<Arc<dyn Spawn + Send + Sync>>,
     /// Continues this start, as [`RaftNode::boot`](crate::node::RaftNode::boot) names it, and goes on leading in the same terms. Peers then
     /// see no restart. This is unsafe, and only for tests of a machine that is reverted with its memory.
-    pub resumed_boot: Option<(u64, u64)>,
+    pub resumed_boot: Option<Boot>,
+}
+
+/// One start of one node.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Boot {
+    /// Counts the starts of a data directory, from 1.
+    pub number: u64,
+    /// A random number for this start.
+    pub nonce: u64,
 }
 
 impl Env {

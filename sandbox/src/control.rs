@@ -84,7 +84,8 @@ fn parse<T: DeserializeOwned>(call: &Call) -> Result<T, ApiError> {
 
 /// An intent as a line of the ledger. Amounts are in minor units.
 fn line(books: &ProviderState, intent: &Intent) -> String {
-    let (refunded, pending) = books.refunded(&intent.id);
+    let refunded = books.refund_total(&intent.id, RefundStatus::Succeeded);
+    let pending = books.refund_total(&intent.id, RefundStatus::Pending);
     let dispute = books.dispute_of(&intent.id);
     let value = json!({
         "id": intent.id,

@@ -48,7 +48,8 @@ pub fn intent(books: &ProviderState, site: &str, intent: &Intent, expand_charge:
 
 /// The charge of an intent. `refunding` is the amount of a refund that is not in the books yet.
 pub fn charge(books: &ProviderState, intent: &Intent, refunding: u64) -> Value {
-    let (done, pending) = books.refunded(&intent.id);
+    let done = books.refund_total(&intent.id, RefundStatus::Succeeded);
+    let pending = books.refund_total(&intent.id, RefundStatus::Pending);
     let refunded = done + pending + refunding;
     json!({
         "id": charge_id(&intent.id),

@@ -100,13 +100,9 @@ impl ProviderState {
         self.late.get(&seq)
     }
 
-    /// The refunded amount of an intent and the amount of its pending refunds, in minor units.
-    pub fn refunded(&self, intent: &str) -> (u64, u64) {
-        self.refunds.of(intent).fold((0, 0), |(done, pending), refund| match refund.status {
-            RefundStatus::Succeeded => (done + refund.amount, pending),
-            RefundStatus::Pending => (done, pending + refund.amount),
-            RefundStatus::Failed => (done, pending),
-        })
+    /// The total of an intent's refunds with this status, in minor units.
+    pub fn refund_total(&self, intent: &str, status: RefundStatus) -> u64 {
+        self.refunds.of(intent).filter(|refund| refund.status == status).map(|refund| refund.amount).sum()
     }
 
     /// The events, including expired ones that are not removed yet.

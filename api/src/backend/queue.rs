@@ -103,6 +103,15 @@ impl Future for Joining<'_> {
     }
 }
 
+/// A part of the join list.
+#[derive(Clone, Debug)]
+pub struct QueueTile {
+    /// 16 bytes for each person.
+    pub ids: Bytes,
+    /// Whether the tile is full, so that it never changes again.
+    pub is_complete: bool,
+}
+
 /// The proof that a person has a number in the join list.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(tag = "object", rename = "queue_proof")]
@@ -147,8 +156,8 @@ pub trait Queues: Send + Sync + 'static {
     /// The present state of a queue.
     async fn queue(&self, cx: Context, event: EventId) -> BackendResult<Read<QueueView>>;
     async fn queue_draw(&self, cx: Context, event: EventId) -> BackendResult<Read<DrawView>>;
-    /// The ids in a tile of the join list, 16 bytes each, and whether the tile is complete.
-    async fn queue_tile(&self, cx: Context, event: EventId, tile: u64) -> BackendResult<(Bytes, bool)>;
+    /// A tile of the join list.
+    async fn queue_tile(&self, cx: Context, event: EventId, tile: u64) -> BackendResult<QueueTile>;
     /// The proof for a number in the join list. Once the list of people who joined early is closed, their proofs are about that one.
     async fn queue_proof(&self, cx: Context, event: EventId, number: u64) -> BackendResult<QueueProof>;
     /// Everyone who entered, in order.

@@ -45,7 +45,7 @@ pub use payments::refund_progress::{Incidents, RefundProgress};
 pub use payments::refund_quote::{RefundReason, RefundRefusal, RefundRequest};
 pub use payments::report::{Report, Till};
 pub use queue::crowd::Inside;
-pub use queue::{Closing, Draw, Queue, QueueEntry, QueueState, QueueStep};
+pub use queue::{Closing, Draw, Incarnation, Queue, QueueEntry, QueueState, QueueStep};
 pub use records::{Counts, Hold, Item, Lapses, UserCount};
 pub use snapshot::{ArchiveCodec, EncodedEvent};
 pub use tickets::{Conflict, DeadCode, Gate, GateLink};

@@ -23,7 +23,7 @@ use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::timeout;
 
 use crate::disk::files::snapshot_dir;
-use crate::env::{Env, PeerService, Peers};
+use crate::env::{Boot, Env, PeerService, Peers};
 use crate::error::{ProposeError, StartError};
 use crate::group::Group;
 use crate::group::adapter::GroupContext;
@@ -45,7 +45,7 @@ use crate::peers::settings::Fingerprints;
 use crate::peers::synced::{SyncedGroup, SyncedGroups};
 use crate::snapshot::store::Store;
 use crate::state_machine::Machines;
-use crate::storage::identity::{Boot, Identity};
+use crate::storage::identity::Identity;
 use crate::storage::incarnation::Incarnation;
 use crate::time::ClusterTime;
 use crate::transport::{GrpcPeers, PeerAcceptor, Security, serve};
@@ -146,9 +146,8 @@ impl RaftNode {
     }
 
     /// The number of this start, and its random nonce.
-    pub fn boot(&self) -> (u64, u64) {
-        let boot = self.inner.peers.boot();
-        (boot.number, boot.nonce)
+    pub fn boot(&self) -> Boot {
+        self.inner.peers.boot()
     }
 
     /// The handler of incoming calls, for transports that the environment provides.
@@ -461,7 +460,7 @@ fn open_peers(
     acceptor: &PeerAcceptor,
     synced: SyncedGroups,
 ) -> Result<PeerClient, StartError> {
-    identity.boot = env.resumed_boot.map_or(identity.boot, |(number, nonce)| Boot { number, nonce });
+    identity.boot = env.resumed_boot.unwrap_or(identity.boot);
     let records = PeerRecords::open(env.disk.clone(), &options.data_dir, env.inline_blocking);
     let records = Arc::new(records.map_err(StartError::io("read the records of peers"))?);
     Ok(PeerClient::new(transport, identity, book, records, synced, acceptor.refusals.clone()))

@@ -22,9 +22,9 @@ use parking_lot::Mutex;
 use tokio::sync::watch;
 use tokio::time::{Instant, timeout};
 
-use crate::env::{Lane, PeerError, PeerReply, PeerRequest, Peers};
+use crate::env::{Boot, Lane, PeerError, PeerReply, PeerRequest, Peers};
 use crate::proto::{self, refused::Reason, reply, request};
-use crate::storage::identity::{Boot, Identity};
+use crate::storage::identity::Identity;
 use crate::storage::incarnation::Incarnation;
 use address_book::{AddressBook, StoredAddressBook};
 use builds::Builds;

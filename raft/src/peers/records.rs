@@ -40,8 +40,8 @@ use super::synced::{Synced, from_wire, to_wire};
 use crate::blocking::blocking;
 use crate::disk::Disk;
 use crate::disk::files::{read_checked, write_checked};
+use crate::env::Boot;
 use crate::proto;
-use crate::storage::identity::Boot;
 
 const RECORDS_FILE: &str = "peer-records";
 

@@ -14,7 +14,7 @@ use prost::Message;
 
 use crate::disk::Disk;
 use crate::disk::files::{IDENTITY_FILE, read_checked, write_checked};
-use crate::env::Random;
+use crate::env::{Boot, Random};
 use crate::error::StartError;
 use crate::proto;
 
@@ -24,15 +24,6 @@ use crate::proto;
 const FORMAT: u32 = 8;
 /// The oldest format that this build reads: that of the first release.
 const OLDEST_FORMAT: u32 = 8;
-
-/// One start of one node.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Boot {
-    /// Counts the starts of a data directory, from 1.
-    pub number: u64,
-    /// A random number for this start.
-    pub nonce: u64,
-}
 
 /// The cluster that a data directory belongs to. It is set once; see `bootstrap`.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -26,6 +26,7 @@ use tokio::task::JoinSet;
 use tokio::time::Instant;
 
 use super::counter::{Counter, State};
+use crate::env::{Boot};
 
 /// How long a test waits for something that must happen.
 pub const SOON: Duration = Duration::from_secs(60);
@@ -252,7 +253,7 @@ impl Cluster {
     }
 
     /// Starts a node, or continues one of its starts.
-    pub fn try_resume(&mut self, node: u64, resumed_boot: Option<(u64, u64)>) -> Result<(), StartError> {
+    pub fn try_resume(&mut self, node: u64, resumed_boot: Option<Boot>) -> Result<(), StartError> {
         let env = Env {
             resumed_boot,
             disk: Arc::new(self.disks[&node].clone()),

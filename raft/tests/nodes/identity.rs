@@ -39,7 +39,7 @@ async fn calls_from_foreign_nodes_and_for_other_nodes_are_refused() {
     assert_eq!(refusal_of(&cluster, ping(&cluster_name().0, 2, 3)).await, Some(Reason::WrongNode));
     assert_eq!(refusal_of(&cluster, ping(&cluster_name().0, 7, 1)).await, Some(Reason::WrongNode));
     eventually("node 1 to hear node 2", || !cluster.nodes[&1].status().reachable.is_empty()).await;
-    let starts = [1, 2].map(|node: u64| cluster.nodes[&node].boot().1);
+    let starts = [1, 2].map(|node: u64| cluster.nodes[&node].boot().nonce);
     let call = |from_start, to_start, group| {
         let body = Some(request::Body::ReadIndex(proto::ReadIndex::default()));
         proto::Request { from_start, to_start, group, body, ..ping(&cluster_name().0, 2, 1) }

@@ -206,7 +206,7 @@ impl Queue {
                     let cx = cx();
                     async move { backend.queue_tile(cx, event, tile).await }
                 });
-                people.extend(unpack(&ids.await?.0)?.into_iter().map(|person| person.0));
+                people.extend(unpack(&ids.await?.ids)?.into_iter().map(|person| person.0));
             }
             lists.push((node, people));
             let result = draw.draw.zip(draw.seed).map(|(draw, seed)| Draw {

@@ -14,7 +14,7 @@ use boxoffice_cluster_config::ids::{GroupId, NodeId};
 use boxoffice_ledger::ids::{ArchiveId, EventId, UserId};
 use boxoffice_node::testing::sim::{Idle, Node};
 use boxoffice_raft::disk::SimDisk;
-use boxoffice_raft::env::Env;
+use boxoffice_raft::env::{Boot, Env};
 use boxoffice_raft::options::{Listen, RaftOptions, Tuning};
 use parking_lot::Mutex;
 use tokio::sync::mpsc::UnboundedSender;
@@ -262,7 +262,7 @@ impl World {
         self.reverted.lock().is_some_and(|reverted| self.live.lock().contains_key(&reverted))
     }
 
-    async fn start_on(&self, node: u64, disk: SimDisk, resumed_boot: Option<(u64, u64)>) -> anyhow::Result<()> {
+    async fn start_on(&self, node: u64, disk: SimDisk, resumed_boot: Option<Boot>) -> anyhow::Result<()> {
         let boot = self.net.begin_boot(node);
         let rng = Rng::new(self.options.seed ^ boot << 32, &format!("node {node}"));
         let failed = self.failed.clone();

@@ -11,7 +11,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::not_signed;
-use crate::backend::{Context, DrawView, QueueCloseTime, QueueClosing, QueueEntry, QueueProof};
+use crate::backend::{Context, DrawView, QueueCloseTime, QueueClosing, QueueEntry, QueueProof, QueueTile};
 use crate::endpoint::extract::{Paging, Path, PathParam, number};
 use crate::endpoint::response::{HttpResult, JsonResponse, JsonResult, with_media_type};
 use crate::endpoint::schemas::SchemaOf;
@@ -74,9 +74,9 @@ impl PathParam for Tile {
 }
 
 async fn tile(State(app): State<App>, cx: Context, Path((event, Tile(tile))): Path<(EventId, Tile)>) -> HttpResult {
-    let (ids, is_whole) = app.backend.queue_tile(cx, event, tile).await?;
+    let QueueTile { ids, is_complete } = app.backend.queue_tile(cx, event, tile).await?;
     let mut response = with_media_type("application/octet-stream", ids);
-    response.headers_mut().insert(header::CACHE_CONTROL, if is_whole { headers::CACHE_FOREVER } else { headers::CACHE_BRIEFLY });
+    response.headers_mut().insert(header::CACHE_CONTROL, if is_complete { headers::CACHE_FOREVER } else { headers::CACHE_BRIEFLY });
     Ok(response)
 }
 

@@ -10,6 +10,7 @@ use boxoffice_macros::async_trait;
 use bytes::Bytes;
 
 use super::*;
+use crate::backend::QueueTile;
 
 impl Fake {
     fn the_draw(&self, terms: Option<QueueTerms>) -> DrawView {
@@ -99,10 +100,10 @@ impl Queues for Fake {
         self.read(cx, self.the_draw(None))
     }
 
-    async fn queue_tile(&self, _: Context, event: EventId, tile: u64) -> BackendResult<(Bytes, bool)> {
+    async fn queue_tile(&self, _: Context, event: EventId, tile: u64) -> BackendResult<QueueTile> {
         self.enter("queue_tile")?;
         self.known(event)?;
-        if tile == 0 { Ok((Bytes::from_static(&[5; 16]), false)) } else { Err(Failure::NotFound("tile")) }
+        if tile == 0 { Ok(QueueTile { ids: Bytes::from_static(&[5; 16]), is_complete: false }) } else { Err(Failure::NotFound("tile")) }
     }
 
     async fn queue_proof(&self, _: Context, _: EventId, _: u64) -> BackendResult<QueueProof> {

@@ -38,8 +38,10 @@ pub(crate) struct AdmissionInputs {
     pub(crate) free: u32,
     /// People who hold seats.
     pub(crate) holding: u32,
-    /// People who do not count, because they are idle or their network has filled its part: for `active_max`, and for the free seats.
-    pub(crate) uncounted: (u32, u32),
+    /// People who do not count for `active_max`, because they are idle or their network has filled its part.
+    pub(crate) uncounted_active: u32,
+    /// People who do not count for the free seats, because their network has filled its part.
+    pub(crate) uncounted_choosing: u32,
     /// People in the draw.
     pub(crate) drawn: u64,
     /// People who joined late.
@@ -142,8 +144,8 @@ impl Admission {
         let expected = below(0).saturating_sub(below(ARRIVAL_WINDOW_S)).saturating_mul(came) / 100;
         let coming = expected.saturating_sub(entered(ARRIVAL_WINDOW_S));
         let choosing = self.choosing(terms);
-        let inside = choosing.saturating_add(crowd.holding.into()).saturating_sub(crowd.uncounted.0.into());
-        let for_seats = u64::from(buyers_for(crowd.free)).saturating_sub(choosing.saturating_sub(crowd.uncounted.1.into()));
+        let inside = choosing.saturating_add(crowd.holding.into()).saturating_sub(crowd.uncounted_active.into());
+        let for_seats = u64::from(buyers_for(crowd.free)).saturating_sub(choosing.saturating_sub(crowd.uncounted_choosing.into()));
         let room = u64::from(terms.active_max).saturating_sub(inside).min(for_seats).saturating_sub(coming);
         (room.saturating_mul(100) / came).min(self.rate.into())
     }

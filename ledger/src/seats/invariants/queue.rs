@@ -11,8 +11,14 @@ pub(super) fn check(queue: &Queue) -> Check {
     let list = &queue.list;
     must!(list.is_consistent(), "the tree does not fit the {} people in the queue", list.count());
     let incarnations = &queue.incarnations;
-    must!(incarnations.is_sorted_by(|left, right| left.0 < right.0 && left.1 <= right.1), "the queue's incarnations are out of order");
-    must!(incarnations.last().is_some_and(|last| last.1 <= list.count()), "the queue's last incarnation starts after its last number");
+    must!(
+        incarnations.is_sorted_by(|left, right| left.number < right.number && left.first_join <= right.first_join),
+        "the queue's incarnations are out of order"
+    );
+    must!(
+        incarnations.last().is_some_and(|last| last.first_join <= list.count()),
+        "the queue's last incarnation starts after its last number"
+    );
     let closes = queue.closes();
     must!(closes.is_sorted_by(|old, new| old.closes_at <= new.closes_at || new.at < old.at), "the close moved to an earlier time");
     let is_announced = closes.last().map(|last| (last.closes_at, last.commitment)) == Some((queue.terms.closes_at, queue.commitment.hash));

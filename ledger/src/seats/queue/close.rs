@@ -1,6 +1,6 @@
 //! The end of early joining. It can move to a later time until the list is closed, and never after that: staff could draw again.
 
-use super::{Closing, Queue, QueueState, QueueStep};
+use super::{Closing, Incarnation, Queue, QueueState, QueueStep};
 use crate::model::queue::{CLOSE_DELAY, CloseCause, CloseTime, Commitment, FIRST_LATE, REJOIN_TIME};
 use crate::outcome::{Rejection, SeatOutcome};
 use crate::seats::payments::pay::{Decision, wrong};
@@ -106,12 +106,12 @@ impl Transaction<'_> {
     }
 
     pub(crate) fn queue_restored(&mut self, commitment: Commitment) -> Decision {
-        if commitment.incarnation <= self.queue()?.incarnation().0 {
+        if commitment.incarnation <= self.queue()?.incarnation().number {
             return Ok((SeatOutcome::Done, true));
         }
         let now = self.now.clock;
         self.change_queue(|queue| {
-            queue.incarnations.push((commitment.incarnation, queue.list.count()));
+            queue.incarnations.push(Incarnation { number: commitment.incarnation, first_join: queue.list.count() });
             if queue.closing.is_none() {
                 queue.commitment = commitment;
                 queue.move_close(queue.terms.closes_at.max(now.plus(REJOIN_TIME)), CloseCause::Restored, now);

@@ -81,7 +81,8 @@ impl EventSale {
         AdmissionInputs {
             free,
             holding: self.holders,
-            uncounted: (beyond_active.saturating_add(idle.len() as u32), beyond_part(by_network(choosing), buyers_for(free))),
+            uncounted_active: beyond_active.saturating_add(idle.len() as u32),
+            uncounted_choosing: beyond_part(by_network(choosing), buyers_for(free)),
             drawn: queue.distinct(),
             late: queue.list.count().saturating_sub(queue.early()),
             is_slow,

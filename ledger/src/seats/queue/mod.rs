@@ -43,9 +43,9 @@ pub struct Queue {
     /// The tree over the join list.
     #[n(1)]
     pub(crate) list: Tree,
-    /// The cluster's incarnations in which people joined, each with its first number. Ascending, never empty.
+    /// The cluster's incarnations in which people joined. Ascending, never empty.
     #[n(2)]
-    pub(crate) incarnations: Vec<(u64, u64)>,
+    pub(crate) incarnations: Vec<Incarnation>,
     #[n(3)]
     pub(crate) commitment: Commitment,
     #[n(4)]
@@ -79,6 +79,16 @@ pub struct Queue {
     /// The number of entries that void places.
     #[cbor(skip)]
     voided: u32,
+}
+
+/// The life of the cluster from its creation, or from a restore.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode, CborLen)]
+pub struct Incarnation {
+    #[n(0)]
+    pub number: u64,
+    /// The first number of the join list that was given in it.
+    #[n(1)]
+    pub first_join: u64,
 }
 
 /// The end of early joining.
@@ -186,7 +196,7 @@ impl Queue {
             admission: Admission::new(terms.rate_max),
             terms,
             list: Tree::default(),
-            incarnations: alloc::vec![(commitment.incarnation, 0)],
+            incarnations: alloc::vec![Incarnation { number: commitment.incarnation, first_join: 0 }],
             commitment,
             closing: None,
             draw: None,
@@ -260,14 +270,14 @@ impl Queue {
 
     /// The cluster's incarnation in which people join now, and its first number. A node whose cluster has a later incarnation must first
     /// propose [`Restored`](crate::command::QueueCommand::Restored), and takes no joins until then.
-    pub fn incarnation(&self) -> (u64, u64) {
+    pub fn incarnation(&self) -> Incarnation {
         self.incarnations.last().copied().unwrap_or_default()
     }
 
     /// The incarnation in which this number was given. A pass with another one is not valid: after a restore, numbers are given again.
     pub fn incarnation_of(&self, number: u64) -> Option<u64> {
-        let given = self.incarnations.iter().rfind(|(_, first)| *first <= number).filter(|_| number < self.list.count());
-        given.map(|(incarnation, _)| *incarnation)
+        let given = self.incarnations.iter().rfind(|known| known.first_join <= number).filter(|_| number < self.list.count());
+        given.map(|known| known.number)
     }
 
     /// The seed of the draw.

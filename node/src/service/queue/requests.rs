@@ -5,8 +5,8 @@ use std::io;
 use std::sync::Arc;
 
 use boxoffice_api::backend::{
-    BackendResult, Caller, Context, DrawView, Failure, Freshness, Joining, Page, QueuePlace, QueueProof, QueueStatus, QueueView, Queues,
-    Read, Revision, SaleRound, SaleStage, WriteContext, Written,
+    BackendResult, Caller, Context, DrawView, Failure, Freshness, Joining, Page, QueuePlace, QueueProof, QueueStatus, QueueTile, QueueView,
+    Queues, Read, Revision, SaleRound, SaleStage, WriteContext, Written,
 };
 use boxoffice_api::wire::Text;
 use boxoffice_ledger::accounts::Account;
@@ -19,11 +19,10 @@ use boxoffice_ledger::model::queue::{
     BEACON_DELAY, CLOSE_DELAY, Commitment, Identity, QueueAction, QueueReason, QueueSession, QueueTerms, commitment,
 };
 use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
-use boxoffice_ledger::seats::{EventSale, Inside, Queue, QueueEntry, QueueState, SeatLedger};
+use boxoffice_ledger::seats::{EventSale, Incarnation, Inside, Queue, QueueEntry, QueueState, SeatLedger};
 use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::{Millis, Timestamp};
-use boxoffice_macros::async_trait;
-use bytes::Bytes;
+use boxoffice_macros::{async_trait};
 
 use crate::process::blocking::blocking;
 use crate::queue::join_list::{ID_BYTES, JoinLists, is_kept};
@@ -117,7 +116,8 @@ impl Queues for Service {
         let (group, end) = (self.event_group(event), self.sale_end(event));
         let (incarnation, now) = (self.group(group)?.incarnation(), self.times(group));
         let view = |queue: &Queue, sale: &EventSale| {
-            let (prices, (since, kept)) = (sale.prices(), queue.incarnation());
+            let prices = sale.prices();
+            let Incarnation { number: since, first_join: kept } = queue.incarnation();
             QueueView {
                 state: queue.state(),
                 sale: stage(sale, end, now.clock),
@@ -146,14 +146,14 @@ impl Queues for Service {
         self.read_queue(cx, event, |queue, _| draw_view(queue)).await
     }
 
-    async fn queue_tile(&self, cx: Context, event: EventId, tile: u64) -> BackendResult<(Bytes, bool)> {
+    async fn queue_tile(&self, cx: Context, event: EventId, tile: u64) -> BackendResult<QueueTile> {
         let tree = self.read_queue(cx, event, |queue, _| queue.list().clone()).await?.value;
         if tile >= tree.count().div_ceil(TILE) || !self.keeps_list(event) {
             return Err(Failure::NotFound("tile"));
         }
         let ids = self.read_for_client(cx, move |lists| lists.tile(event, &tree, tile)).await?;
         let is_complete = ids.len() as u64 == TILE * ID_BYTES;
-        Ok((ids, is_complete))
+        Ok(QueueTile { ids, is_complete })
     }
 
     async fn queue_proof(&self, cx: Context, event: EventId, number: u64) -> BackendResult<QueueProof> {
@@ -387,7 +387,7 @@ impl Service {
         let revision = Revision { incarnation, group: group.0, index: replica.index() };
         check_sale_not_over(sale, end, now).map_err(|rejection| Failure::Rejected(rejection, revision))?;
         // After a restore, the group must first know that numbers are given again.
-        if numbers.is_none() || queue.incarnation().0 != incarnation {
+        if numbers.is_none() || queue.incarnation().number != incarnation {
             return Err(Failure::Overloaded(1_000));
         }
         // Anyone joining now would still take part in the draw.

@@ -61,7 +61,7 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
 fn due(ledger: &SeatLedger, now: Now, incarnation: u64) -> Vec<(EventId, Due)> {
     let due = |sale: &EventSale| {
         let queue = sale.queue()?;
-        if queue.incarnation().0 < incarnation {
+        if queue.incarnation().number < incarnation {
             return Some((sale.id(), Due::Restored));
         }
         let step = sale.queue_step(now)?;

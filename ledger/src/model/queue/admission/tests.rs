@@ -106,7 +106,16 @@ fn sale(drawn: u64, (late, late_at): (u64, u64), stay_away: f64, habits: BuyerBe
     if drawn == 0 {
         admission.threshold = FIRST_LATE;
     }
-    let mut crowd = AdmissionInputs { uncounted: (0, 0), free: SEATS, holding: 0, drawn, late: 0, is_slow: false, is_paused: false };
+    let mut crowd = AdmissionInputs {
+        uncounted_active: 0,
+        uncounted_choosing: 0,
+        free: SEATS,
+        holding: 0,
+        drawn,
+        late: 0,
+        is_slow: false,
+        is_paused: false,
+    };
     let (mut now, mut sold, mut below) = (0, 0, 0);
     let mut arrivals = BTreeMap::<u64, u32>::new();
     let mut plans = BinaryHeap::<Reverse<(u64, Event, u32, u32)>>::new();
@@ -188,8 +197,16 @@ fn a_sale_takes_as_long_as_its_buyers() {
 #[test]
 fn admission_slows_down_with_the_system_but_never_stops() {
     let terms = terms(1_000_000, 1_000, Millis::from_mins(10));
-    let mut crowd =
-        AdmissionInputs { uncounted: (0, 0), free: 1_000_000, holding: 0, drawn: 1 << 30, late: 0, is_slow: false, is_paused: false };
+    let mut crowd = AdmissionInputs {
+        uncounted_active: 0,
+        uncounted_choosing: 0,
+        free: 1_000_000,
+        holding: 0,
+        drawn: 1 << 30,
+        late: 0,
+        is_slow: false,
+        is_paused: false,
+    };
     let mut admission = Admission::new(terms.rate_max);
     let mut turns = |count: u64, change: fn(&mut AdmissionInputs)| {
         change(&mut crowd);
@@ -223,7 +240,7 @@ proptest! {
         for (number, ((free, holding, is_slow), entered, joined)) in (0_u64..).zip(steps) {
             (0..entered).for_each(|_| admission.enter());
             late += joined;
-            let crowd = AdmissionInputs { uncounted: (0, 0), free, holding, drawn, late, is_slow, is_paused: false };
+            let crowd = AdmissionInputs { uncounted_active: 0, uncounted_choosing: 0, free, holding, drawn, late, is_slow, is_paused: false };
             let before = admission.threshold;
             admission.step(Steady(number * 1_000_000), &terms, &crowd);
             prop_assert!(admission.threshold >= before);
