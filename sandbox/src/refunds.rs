@@ -25,7 +25,8 @@ pub fn create(draft: &mut Draft<'_>, form: &Form) -> Result<Value, ApiError> {
     if books.dispute_of(id).is_some_and(|dispute| dispute.status != DisputeStatus::Won) {
         return Err(ApiError::invalid("charge_disputed", "The charge has been charged back; cannot issue a refund."));
     }
-    let (done, pending) = books.refunded(id);
+    let done = books.refund_total(id, RefundStatus::Succeeded);
+    let pending = books.refund_total(id, RefundStatus::Pending);
     let left = intent.captured - (done + pending).min(intent.captured);
     let amount = form.amount("amount")?.unwrap_or(left);
     if left == 0 {

@@ -7,7 +7,7 @@ use boxoffice_ledger::command::{Event, EventStatus, SaleTerms, Venue};
 use boxoffice_ledger::ids::{EventId, OrderId, PlanHash, Slot, TicketId, UserId, VenueId};
 use boxoffice_ledger::model::plan::{Area, AreaIndex, Level, LevelIndex, Plan, Point, Row, Seat, SeatIndex, SeatKind, Section};
 use boxoffice_ledger::model::ticket_types::{TicketType, TypeNumber, TypePrice};
-use boxoffice_ledger::model::tickets::{EntryTerms, TicketRecord};
+use boxoffice_ledger::model::tickets::{Doors, EntryTerms, TicketRecord};
 use boxoffice_ledger::money::Currency;
 use boxoffice_ledger::time::Timestamp;
 
@@ -141,7 +141,7 @@ fn a_code_has_the_signed_content_and_fits_a_small_symbol() {
     assert_eq!((code.len(), Symbol::of(&code).unwrap().width), (176, 45));
     assert_eq!((pass.not_before, pass.not_after), (Timestamp(STARTS.0 - 21_600_000_000), Timestamp(STARTS.0 + 43_200_000_000)));
     let standing = TicketRecord { seat: None, area: Some(AreaIndex(3)), ..ticket() };
-    assert_eq!(Pass::of(&standing, (STARTS, STARTS)).place, 1 << 31 | 3);
+    assert_eq!(Pass::of(&standing, Doors { open: STARTS, close: STARTS }).place, 1 << 31 | 3);
 }
 
 #[test]

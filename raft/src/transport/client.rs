@@ -5,9 +5,9 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
 
-use boxoffice_cluster_config::{critical};
+use boxoffice_cluster_config::critical;
 use boxoffice_cluster_config::ids::NodeId;
-use boxoffice_macros::{async_trait};
+use boxoffice_macros::async_trait;
 use parking_lot::{Mutex, RwLock};
 use tokio::runtime::Handle;
 use tokio::sync::{Notify, mpsc, oneshot, watch};

@@ -9,7 +9,7 @@ use boxoffice_cluster_config::groups::Shard;
 use boxoffice_cluster_config::ids::{ClusterId, ClusterName, GroupId, NodeId};
 use boxoffice_macros::async_trait;
 use boxoffice_raft::disk::{Disk, SimDisk};
-use boxoffice_raft::env::{Env, Lane, PeerError, PeerReply, PeerRequest, PeerService, Peers};
+use boxoffice_raft::env::{Boot, Env, Lane, PeerError, PeerReply, PeerRequest, PeerService, Peers};
 use boxoffice_raft::error::{ProposeError, StartError};
 use boxoffice_raft::group::{Committed, Group};
 use boxoffice_raft::node::RaftNode;
@@ -26,7 +26,6 @@ use tokio::task::JoinSet;
 use tokio::time::Instant;
 
 use super::counter::{Counter, State};
-use crate::env::{Boot};
 
 /// How long a test waits for something that must happen.
 pub const SOON: Duration = Duration::from_secs(60);

@@ -6,9 +6,9 @@ use boxoffice_ledger::command::{Performer, Venue};
 use boxoffice_ledger::ids::{EventId, PerformerId, PlanHash, VenueId};
 use boxoffice_ledger::limits::{LABEL_CHARS_MAX, NAME_CHARS_MAX, STREET_ADDRESS_CHARS_MAX};
 use boxoffice_ledger::model::plan::Plan;
-use boxoffice_macros::{async_trait};
-use serde::{Deserialize};
-use schemars::{JsonSchema};
+use boxoffice_macros::async_trait;
+use schemars::JsonSchema;
+use serde::Deserialize;
 
 use crate::backend::{BackendResult, Context, Page, Read, SeatMap, WriteContext, Written};
 use crate::wire::LINE;

@@ -226,7 +226,7 @@ async fn move_leader(
     Json(body): Json<LeaderBody>,
 ) -> JsonResult<NewLeader> {
     app.backend.move_leader(cx, caller, group, body.node).await?;
-    Ok(JsonResponse::new(NewLeader::new(group, body.node)))
+    Ok(JsonResponse::new(NewLeader { group, node: body.node }))
 }
 
 async fn rebalance(State(app): State<App>, cx: Context, caller: Caller) -> JsonResult<ListOut<NewLeader>> {

@@ -13,7 +13,6 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use boxoffice_ledger::ids::{EventId, PersonId};
 use boxoffice_ledger::model::merkle::sha256;
-use boxoffice_ledger::model::pricing::PriceRange;
 use boxoffice_ledger::model::queue::{Positions, late_position, people_before};
 use boxoffice_ledger::seats::QueueState;
 use serde::Deserialize;
@@ -384,6 +383,7 @@ fn grouped(number: u64) -> String {
 mod tests {
     use super::*;
     use boxoffice_ledger::model::merkle::Hash;
+    use boxoffice_ledger::model::pricing::PriceRange;
     use boxoffice_ledger::money::Currency;
     use boxoffice_ledger::time::Timestamp;
 

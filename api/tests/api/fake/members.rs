@@ -1,5 +1,6 @@
 //! The fake's nodes: the first can be drained, the second removed.
 
+use boxoffice_api::backend::{NewLeader, TimeReset};
 use boxoffice_ledger::level::Level;
 use boxoffice_ledger::model::members::MemberState;
 use boxoffice_ledger::outcome::Rejection;
@@ -77,13 +78,13 @@ impl Membership for Fake {
         self.enter(&format!("move_leader {group} {node}"))
     }
 
-    async fn rebalance(&self, _: Context, _: Caller) -> BackendResult<Vec<(u32, u64)>> {
+    async fn rebalance(&self, _: Context, _: Caller) -> BackendResult<Vec<NewLeader>> {
         self.enter("rebalance")?;
-        Ok(vec![(3, 1)])
+        Ok(vec![NewLeader { group: 3, node: 1 }])
     }
 
-    async fn reset_time(&self, _: Context, _: Caller) -> BackendResult<Vec<(u32, u64)>> {
+    async fn reset_time(&self, _: Context, _: Caller) -> BackendResult<Vec<TimeReset>> {
         self.enter("reset_time")?;
-        Ok(vec![(3, 28_800_000)])
+        Ok(vec![TimeReset { group: 3, ahead_ms: 28_800_000 }])
     }
 }

@@ -1,5 +1,6 @@
 //! The fake's queue: one person waits, and it is the turn of everyone whose id is even.
 
+use boxoffice_api::backend::QueueTile;
 use boxoffice_ledger::model::merkle::{Hash, sha256};
 use boxoffice_ledger::model::pricing::PriceRange;
 use boxoffice_ledger::model::queue::drand::Signature;
@@ -10,7 +11,6 @@ use boxoffice_macros::async_trait;
 use bytes::Bytes;
 
 use super::*;
-use crate::backend::QueueTile;
 
 impl Fake {
     fn the_draw(&self, terms: Option<QueueTerms>) -> DrawView {

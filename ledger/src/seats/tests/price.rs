@@ -74,7 +74,7 @@ fn a_damaged_snapshot_of_prices_is_refused() {
 fn damage_to_prices_in_memory_is_noticed() {
     let wound = |hurt: fn(&mut EventSale)| damage(priced(), hurt);
     wound(|sale| sale.prices.levels[0].now.price += 1);
-    wound(|sale| sale.prices.levels[0].bounds.1 = 2600);
+    wound(|sale| sale.prices.levels[0].bounds.max = 2600);
     wound(|sale| sale.prices.levels[0].root.price -= 1);
     wound(|sale| sale.prices.levels[0].smooth += 1);
     wound(|sale| sale.prices.levels[1].tier = 1);

@@ -7,8 +7,8 @@ use boxoffice_ledger::command::{AccountCommand, GuestCommand, Role, SessionComma
 use boxoffice_ledger::ids::{EventId, OrderId, Request, SessionId, TicketId, UserId};
 use boxoffice_ledger::model::tickets::TicketAction;
 use boxoffice_ledger::outcome::{AccountOutcome, Rejection};
-use boxoffice_ledger::time::{Millis};
-use boxoffice_macros::{async_trait};
+use boxoffice_ledger::time::Millis;
+use boxoffice_macros::async_trait;
 
 use super::passwords::done_by_link;
 use crate::accounts::credentials::{Kind, Named};

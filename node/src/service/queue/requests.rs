@@ -22,7 +22,7 @@ use boxoffice_ledger::outcome::{Rejection, SeatOutcome};
 use boxoffice_ledger::seats::{EventSale, Incarnation, Inside, Queue, QueueEntry, QueueState, SeatLedger};
 use boxoffice_ledger::states::SaleState;
 use boxoffice_ledger::time::{Millis, Timestamp};
-use boxoffice_macros::{async_trait};
+use boxoffice_macros::async_trait;
 
 use crate::process::blocking::blocking;
 use crate::queue::join_list::{ID_BYTES, JoinLists, is_kept};
