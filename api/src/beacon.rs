@@ -62,7 +62,8 @@ mod tests {
 
     #[test]
     fn a_round_of_quicknet_has_one_signature() {
-        let (key, signature) = (BeaconKey::default(), SIGNATURE.parse::<Signature>().unwrap());
+        let key = BeaconKey::default();
+        let signature = SIGNATURE.parse::<Signature>().unwrap();
         assert_eq!([999, 1000, 1001].map(|round| key.has_signed(round, &signature)), [false, true, false]);
         // The first three bits are flags: compressed, infinite, and the sign.
         for bit in (0..8).chain([100, 383]) {

@@ -31,7 +31,8 @@ fn policy(body: &[u8]) -> bool {
 /// Parses a request body. The input is the id of an operation, or `policy` for a price policy with its checks, then a space and the body.
 pub fn request_body(bytes: &[u8]) -> bool {
     let mut parts = bytes.splitn(2, |byte| *byte == b' ');
-    let (id, body) = (parts.next().unwrap_or_default(), parts.next().unwrap_or_default());
+    let id = parts.next().unwrap_or_default();
+    let body = parts.next().unwrap_or_default();
     if id == b"policy" {
         return policy(body);
     }
@@ -96,7 +97,8 @@ pub fn word(bytes: &[u8]) -> bool {
 pub fn sealed(bytes: &[u8]) -> bool {
     let Ok(text) = std::str::from_utf8(bytes) else { return false };
     if let Some(pass) = text.strip_prefix("pass ") {
-        let (passes, event) = (Passes::new(&SECRET), EventId(7));
+        let passes = Passes::new(&SECRET);
+        let event = EventId(7);
         let found = passes.read(event, pass);
         assert!(found.is_none_or(|found| passes.issue(event, found) == pass), "{text:?}");
         return found.is_some();

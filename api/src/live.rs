@@ -195,7 +195,8 @@ impl Hub {
             let is_here = self.backend().is_ok_and(|backend| backend.holds(Owner::Event(feed.event)));
             let is_due = applied == Some(0) && number.is_multiple_of(if is_here { RELOAD_TICKS } else { POLL_TICKS });
             if (is_due || (is_stale && is_here)) && feed.begin_refresh() {
-                let (hub, feed) = (Arc::clone(self), Arc::clone(&feed));
+                let hub = Arc::clone(self);
+                let feed = Arc::clone(&feed);
                 tokio::spawn(critical::task(async move {
                     let loaded = if is_here { hub.load(feed.event).await.map(Some) } else { hub.poll(feed.event, feed.known()).await };
                     feed.end_refresh(loaded);

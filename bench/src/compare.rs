@@ -120,10 +120,12 @@ impl Bench {
     fn measure(&self, name: &'static str, path: &str) -> anyhow::Result<Compared> {
         let [request, bare_request] = [path, "/"].map(|path| format!("GET {path} HTTP/1.1\r\nHost: {}\r\n\r\n", self.node));
         let response = self.generator.block_on(fetch(&self.node, &request))?;
-        let (bytes, listener) = (response.body.len(), self.generator.block_on(TcpListener::bind("127.0.0.1:0"))?.into_std()?);
+        let bytes = response.body.len();
+        let listener = self.generator.block_on(TcpListener::bind("127.0.0.1:0"))?.into_std()?;
         let address = listener.local_addr()?.to_string();
         let serving = self.bare_runtime.spawn(async move { bare_handler::serve(TcpListener::from_std(listener)?, response).await });
-        let (mut node, mut bare) = (Side::default(), Side::default());
+        let mut node = Side::default();
+        let mut bare = Side::default();
         let operator = std::slice::from_ref(&self.operator);
         for round in 0..self.rounds {
             for is_node in [round % 2 == 0, round % 2 != 0] {
@@ -155,7 +157,8 @@ async fn connect(address: &str, request: &str, count: u64) -> anyhow::Result<Vec
 
 /// Lets all callers repeat their requests, each in a task of its own. Returns the latencies in microseconds.
 async fn repeat_all(callers: &mut Vec<Caller>, until: Instant) -> anyhow::Result<Histogram<u64>> {
-    let (local, mut all) = (LocalSet::new(), Histogram::new(3)?);
+    let local = LocalSet::new();
+    let mut all = Histogram::new(3)?;
     let tasks: Vec<_> = callers.drain(..).map(|caller| local.spawn_local(caller.repeat(until))).collect();
     let finish = async {
         for task in tasks {
@@ -264,13 +267,17 @@ impl Compared {
 
     fn json(&self) -> Value {
         let side = |side: &Side| {
-            let (p50_ms, p99_ms, cpu_us) = (side.at(0.5), side.at(0.99), side.cpu_us());
+            let p50_ms = side.at(0.5);
+            let p99_ms = side.at(0.99);
+            let cpu_us = side.cpu_us();
             json!({
                 "per_second": side.rate(), "rounds": side.rates, "p50_ms": p50_ms, "p99_ms": p99_ms, "done": side.count(), "cpu_us": cpu_us,
             })
         };
-        let (node, bare) = (side(&self.node), side(&self.bare));
-        let (ratio, cpu_ratio) = (self.ratio(), self.cpu_ratio());
+        let node = side(&self.node);
+        let bare = side(&self.bare);
+        let ratio = self.ratio();
+        let cpu_ratio = self.cpu_ratio();
         json!({"page": self.name, "bytes": self.bytes, "ratio": ratio, "cpu_ratio": cpu_ratio, "node": node, "bare": bare})
     }
 }

@@ -46,7 +46,8 @@ impl MailServer {
     }
 
     pub async fn listen(address: &str, behaviour: Behaviour) -> io::Result<Self> {
-        let (listener, state) = (TcpListener::bind(address).await?, Arc::new(Mutex::new(State { behaviour, ..State::default() })));
+        let listener = TcpListener::bind(address).await?;
+        let state = Arc::new(Mutex::new(State { behaviour, ..State::default() }));
         let server = Self { address: listener.local_addr()?, state: Arc::clone(&state) };
         tokio::spawn(async move {
             let mut open = tokio::task::JoinSet::new();
@@ -84,7 +85,10 @@ impl MailServer {
 
 /// The part of RFC 5321 that a client needs to send plain text.
 async fn serve(stream: TcpStream, state: Arc<Mutex<State>>) -> io::Result<()> {
-    let (mut stream, mut response, mut to, mut count) = (BufReader::new(stream), "220 test\r\n", String::new(), 0);
+    let mut stream = BufReader::new(stream);
+    let mut response = "220 test\r\n";
+    let mut to = String::new();
+    let mut count = 0;
     loop {
         let mut line = String::new();
         stream.write_all(response.as_bytes()).await?;
@@ -107,7 +111,8 @@ async fn serve(stream: TcpStream, state: Arc<Mutex<State>>) -> io::Result<()> {
 }
 
 async fn receive(stream: &mut BufReader<TcpStream>, state: &Mutex<State>, to: &str) -> io::Result<&'static str> {
-    let (mut message, latency) = (Vec::with_capacity(64 * 1024), state.lock().behaviour.latency);
+    let mut message = Vec::with_capacity(64 * 1024);
+    let latency = state.lock().behaviour.latency;
     while !message.ends_with(b"\r\n.\r\n") {
         if stream.read_buf(&mut message).await? == 0 {
             return Err(io::ErrorKind::UnexpectedEof.into());

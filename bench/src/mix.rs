@@ -168,7 +168,9 @@ impl Reading {
     /// Starts reads at this rate per second over this number of connections, on a separate thread.
     fn start(endpoints: &[String], event: &str, rate: f64, connections: usize) -> Self {
         let stop = Arc::new(AtomicBool::new(false));
-        let (stopped, endpoints, event) = (Arc::clone(&stop), endpoints.to_vec(), event.to_owned());
+        let stopped = Arc::clone(&stop);
+        let endpoints = endpoints.to_vec();
+        let event = event.to_owned();
         let thread = std::thread::spawn(move || read_all(&endpoints, &event, rate, connections, &stopped));
         Self { stop, thread }
     }
@@ -207,7 +209,10 @@ fn read_all(endpoints: &[String], event: &str, rate: f64, connections: usize, st
     let tasks = LocalSet::new();
     for number in 0..connections {
         let address = endpoints[number % endpoints.len()].clone();
-        let (event, reads, next, stop) = (event.to_owned(), Rc::clone(&reads), Rc::clone(&next), Arc::clone(stop));
+        let event = event.to_owned();
+        let reads = Rc::clone(&reads);
+        let next = Rc::clone(&next);
+        let stop = Arc::clone(stop);
         tasks.spawn_local(async move {
             let mut connection = Connection::new(address);
             loop {
@@ -290,7 +295,8 @@ impl Run {
                 format!("{:.2} / {:.2} / {:.2} ms ({} done)", at(0.5), at(0.99), at(0.999), times.len()),
             );
         }
-        let (alone, beside) = (sold_per_second(&self.alone), sold_per_second(&self.beside.0));
+        let alone = sold_per_second(&self.alone);
+        let beside = sold_per_second(&self.beside.0);
         line("bookings alone, during reads", format!("{alone:.0}/s, {beside:.0}/s: ratio {:.2}", self.ratio()));
         for wrong in self.unexpected() {
             line("UNEXPECTED", wrong);

@@ -144,7 +144,8 @@ pub fn run(args: &RushArgs) -> anyhow::Result<ExitCode> {
 }
 
 async fn perform(args: &RushArgs, cluster: &Rc<Cluster>, machines: Option<Arc<dyn Machines>>) -> anyhow::Result<Outcome> {
-    let (cpu_before, run) = (own_cpu_us()?, new_id::entropy() as u64);
+    let cpu_before = own_cpu_us()?;
+    let run = new_id::entropy() as u64;
     let timeline = Timeline::new(Screen::new(args.seats));
     let token = cluster.buyer(Role::Coordinator)?.token;
     let staff = setup::client(&cluster.endpoints[0], Some(token.clone()))?;
@@ -168,7 +169,9 @@ async fn perform(args: &RushArgs, cluster: &Rc<Cluster>, machines: Option<Arc<dy
     spawn_local(Rc::clone(&observer).run(Rc::clone(&crowd)));
     spawn_local(Rc::clone(&timeline).run(Rc::clone(&crowd), Rc::clone(&nodes)));
     let faults = machines.map(|machines| {
-        let (faults, nodes, timeline) = (args.fault.clone(), Rc::clone(&nodes), Rc::clone(&timeline));
+        let faults = args.fault.clone();
+        let nodes = Rc::clone(&nodes);
+        let timeline = Rc::clone(&timeline);
         let group = cluster.config.groups.of_event_slot(event.slot().number()).0;
         spawn_local(Plan { faults, machines, nodes, timeline, group, early: sale.early, seats: sale.seats }.run(Rc::clone(&crowd)))
     });

@@ -75,7 +75,8 @@ fn compare(args: &ScaleArgs) -> anyhow::Result<f64> {
     }
     if let Some(three) = results.get(&COPIES) {
         for (nodes, work) in results.range(COPIES + 1..) {
-            let (cpu, memory) = (work.cpu_seconds_max() / three.cpu_seconds_max(), work.memory_growth_max() / three.memory_growth_max());
+            let cpu = work.cpu_seconds_max() / three.cpu_seconds_max();
+            let memory = work.memory_growth_max() / three.memory_growth_max();
             println!("busiest of {nodes} nodes, compared with 3: CPU time {cpu:.2}, growth of memory {memory:.2}");
         }
     }

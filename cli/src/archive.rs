@@ -104,7 +104,9 @@ struct Responses {
 async fn ask_nodes(args: &CommonArgs, ask: impl AsyncFn(&Client) -> Result<Value, ClientError>) -> anyhow::Result<Responses> {
     let survey = Survey::of(&args.connection).await?;
     let failed = survey.failed.iter().map(|(endpoint, error)| format!("{endpoint}: {error}")).collect();
-    let (mut responses, mut responded, mut last_error) = (Responses { failed, ..Responses::default() }, Vec::new(), None);
+    let mut responses = Responses { failed, ..Responses::default() };
+    let mut responded = Vec::new();
+    let mut last_error = None;
     for Reached { endpoint, client, status } in &survey.nodes {
         match ask(client).await {
             Ok(response) => {
@@ -130,7 +132,10 @@ async fn status(args: &CommonArgs) -> anyhow::Result<ExitCode> {
 
 async fn check_nodes(args: &CommonArgs, action: &str) -> anyhow::Result<Responses> {
     let check = async |client: &Client| {
-        let (mut files, mut repaired, mut missing, mut query) = (0, 0, Vec::new(), String::new());
+        let mut files = 0;
+        let mut repaired = 0;
+        let mut missing = Vec::new();
+        let mut query = String::new();
         loop {
             let part = post(client, &format!("/archive/{action}{query}")).await?;
             files += part["files"].as_u64().unwrap_or(0);
@@ -162,7 +167,8 @@ async fn repair(args: &CommonArgs) -> anyhow::Result<ExitCode> {
 
 /// Prints a row for each node, and the files that they lack.
 fn report(args: &CommonArgs, responses: &Responses, view: &View) -> anyhow::Result<ExitCode> {
-    let (Responses { nodes, failed, missing_groups }, columns) = (responses, view.columns);
+    let Responses { nodes, failed, missing_groups } = responses;
+    let columns = view.columns;
     let missing: Vec<(&Value, &Value)> =
         nodes.iter().flat_map(|node| list(&node["missing"]).iter().map(move |file| (node, file))).collect();
     if args.output == Output::Table {
@@ -201,7 +207,9 @@ async fn move_event(args: &CommonArgs, event: EventId, action: &str) -> anyhow::
 /// Archives the events that are due. Those that are not settled stay in memory, which is no failure.
 async fn archive_due(args: &CommonArgs) -> anyhow::Result<ExitCode> {
     let client = args.connection.client()?;
-    let (mut tried, mut archived, mut waiting) = (BTreeSet::new(), 0, Vec::new());
+    let mut tried = BTreeSet::new();
+    let mut archived = 0;
+    let mut waiting = Vec::new();
     loop {
         let due = client.get("/archive").await?;
         let due: Vec<String> = list(&due["due"]).iter().map(cell).filter(|event| tried.insert(event.clone())).collect();

@@ -77,7 +77,8 @@ fn check(path: &std::path::Path) -> anyhow::Result<ExitCode> {
 fn show(args: &ShowArgs) -> anyhow::Result<ExitCode> {
     let sources = settings::sources(&args.file.config)?;
     let config = serde_json::to_value(sources.config()?)?;
-    let (default, variables) = (defaults(&config)?, sources.variables().collect::<Vec<_>>());
+    let default = defaults(&config)?;
+    let variables = sources.variables().collect::<Vec<_>>();
     let required = REQUIRED.map(|(name, _)| name);
     if args.output != Output::Table {
         let defaults = without(&default, &required);

@@ -123,7 +123,8 @@ impl Connection {
 
     /// One client per node, each with the node's address. A configuration lists only the founders, so the cluster is asked for its members.
     pub async fn each(&self) -> anyhow::Result<Vec<(String, Client)>> {
-        let (mut target, named) = (self.target()?, self.with_variables());
+        let mut target = self.target()?;
+        let named = self.with_variables();
         if named.config.is_some() && named.endpoint.is_empty() {
             let is_serving = |member: &MemberView| matches!(member.state.0, MemberState::Active | MemberState::Draining);
             match self.client()?.members().await {

@@ -262,7 +262,8 @@ async fn control(args: &ControlArgs, verb: &str, body: Value) -> anyhow::Result<
 }
 
 async fn beacon(args: &BeaconArgs) -> anyhow::Result<()> {
-    let (client, path) = (args.connection.client()?, path(&args.event));
+    let client = args.connection.client()?;
+    let path = path(&args.event);
     let draw: QueueDraw = serde_json::from_value(client.get(&format!("{path}/draw")).await?).context("cannot read the draw")?;
     anyhow::ensure!(draw.terms.beacon.is_some(), "the draw of this queue has no beacon");
     let round = drand::round(draw.closing.context("early joining has not ended yet")?.at);

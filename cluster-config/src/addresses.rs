@@ -32,7 +32,8 @@ impl Config {
             found.extend(family_error("http", &self.http, without_scheme(&own.http)));
         }
         for (place, member) in self.members.iter().enumerate() {
-            let (peer, node) = (&member.peer, member.node.0);
+            let peer = &member.peer;
+            let node = member.node.0;
             let is_odd = |letter: char| !letter.is_ascii_alphanumeric() && !"-_.:[]%".contains(letter);
             if self.members[..place].iter().any(|other| other.peer == *peer && other.node != member.node) {
                 found.push(format!("members: peer = {peer:?} of node {node}: another node has this address: give each its own"));

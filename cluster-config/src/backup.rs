@@ -32,7 +32,10 @@ pub struct Backup {
 
 impl Default for Backup {
     fn default() -> Self {
-        let (interval_hours, ship_interval_s, keep, mib_per_second) = (24, 60, 7, 16);
+        let interval_hours = 24;
+        let ship_interval_s = 60;
+        let keep = 7;
+        let mib_per_second = 16;
         Self { enabled: true, dir: None, interval_hours, ship_interval_s, keep, mib_per_second, key_file: None, s3: None }
     }
 }

@@ -99,7 +99,8 @@ impl Sources {
         }
         mistakes.extend(config.mistakes());
         self.refuse(mistakes)?;
-        let (node, certificates) = (config.node.0.to_string(), config.tls.peers.iter_mut());
+        let node = config.node.0.to_string();
+        let certificates = config.tls.peers.iter_mut();
         for path in certificates.flat_map(|files| [&mut files.certificate, &mut files.key]).chain([&mut config.data_dir]) {
             *path = path.to_string_lossy().replace("{node}", &node).into();
         }

@@ -71,7 +71,8 @@ fn order_seats(seats: &mut Vec<Seat>) {
 fn row_order(rows: &[Row], focal: Point) -> Option<Vec<usize>> {
     let longest = rows.iter().max_by_key(|row| (row.seats.len(), &row.name))?;
     let points: Vec<Point> = longest.seats.iter().map(|seat| seat.at).collect();
-    let (first, last) = (*points.first()?, *points.last()?);
+    let first = *points.first()?;
+    let last = *points.last()?;
     if 2.0 * length(&[first, last]) <= length(&points) {
         return None;
     }
@@ -116,7 +117,8 @@ fn is_straight(points: &[Point]) -> bool {
 /// The middle of a row: its middle seat, or the point between the two middle ones.
 fn middle(row: &Row) -> Point {
     let at = |index: usize| row.seats.get(index).map_or_else(Point::default, |seat| seat.at);
-    let (one, other) = (at(row.seats.len().saturating_sub(1) / 2), at(row.seats.len() / 2));
+    let one = at(row.seats.len().saturating_sub(1) / 2);
+    let other = at(row.seats.len() / 2);
     Point { x: one.x.midpoint(other.x), y: one.y.midpoint(other.y) }
 }
 

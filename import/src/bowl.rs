@@ -96,7 +96,8 @@ pub fn bowl(name: &str, capacity: u32) -> Result<Plan, CapacityOutOfRange> {
 
 /// Full rows, two fifths of them in the lower tier and one fifth in the middle tier.
 fn full_rings(blocks: &[Block], rows: usize) -> [Vec<Ring>; 3] {
-    let (lower, middle) = ((rows * 2).div_ceil(5), rows / 5);
+    let lower = (rows * 2).div_ceil(5);
+    let middle = rows / 5;
     let mut radius = FIRST_ROW;
     [lower, middle, rows - lower - middle].map(|rows| {
         let ring = |row: usize| {
@@ -133,7 +134,8 @@ impl Block {
         let distance = self.part as f64 * self.length(radius) + along_block;
         match self.side {
             Side::Straight { along: (x, y), half, away } => {
-                let (forward, outward) = (distance - half, away + radius);
+                let forward = distance - half;
+                let outward = away + radius;
                 (x * forward + y * outward, y * forward - x * outward)
             }
             Side::Corner { from } => {
@@ -200,7 +202,8 @@ mod tests {
         let mut cells: BTreeMap<(i32, i32), Vec<Point>> = BTreeMap::new();
         for seat in seats(&plan) {
             assert!(seat.at.x > 0 && seat.at.y > 0);
-            let (x, y) = (seat.at.x / 50, seat.at.y / 50);
+            let x = seat.at.x / 50;
+            let y = seat.at.y / 50;
             for cell in (x - 1..=x + 1).flat_map(|x| (y - 1..=y + 1).map(move |y| (x, y))) {
                 for other in cells.get(&cell).into_iter().flatten() {
                     assert!((other.x - seat.at.x).pow(2) + (other.y - seat.at.y).pow(2) >= 45 * 45, "{other:?} {:?}", seat.at);
@@ -210,7 +213,8 @@ mod tests {
         }
         for row in plan.sections.iter().flat_map(|section| &section.rows) {
             for pair in row.seats.windows(2) {
-                let (x, y) = (pair[1].at.x - pair[0].at.x, pair[1].at.y - pair[0].at.y);
+                let x = pair[1].at.x - pair[0].at.x;
+                let y = pair[1].at.y - pair[0].at.y;
                 assert!((45 * 45..=55 * 55).contains(&(x * x + y * y)), "{pair:?}");
             }
         }
@@ -220,7 +224,8 @@ mod tests {
     fn the_best_seats_are_at_the_long_side_of_the_lower_tier() {
         let plan = bowl("Bowl", 82_500).unwrap();
         let distance = |seat: &&Seat| {
-            let (x, y) = (i64::from(seat.at.x - plan.focal.x), i64::from(seat.at.y - plan.focal.y));
+            let x = i64::from(seat.at.x - plan.focal.x);
+            let y = i64::from(seat.at.y - plan.focal.y);
             x * x + y * y
         };
         let best = seats(&plan).min_by_key(distance).unwrap();

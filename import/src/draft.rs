@@ -109,7 +109,9 @@ pub(super) fn color(text: Option<&str>, position: usize) -> (u32, bool) {
     match (digits.len(), u32::from_str_radix(digits, 16)) {
         (6, Ok(rgb)) if !digits.starts_with('+') => (rgb, true),
         (3, Ok(rgb)) if !digits.starts_with('+') => {
-            let (red, green, blue) = (rgb >> 8, rgb >> 4 & 0xF, rgb & 0xF);
+            let red = rgb >> 8;
+            let green = rgb >> 4 & 0xF;
+            let blue = rgb & 0xF;
             (red * 0x11_0000 + green * 0x1100 + blue * 0x11, true)
         }
         _ => fallback,
@@ -315,7 +317,8 @@ mod tests {
 
     #[test]
     fn points_are_rounded_to_hundredths() {
-        let (value, mut problems) = (serde_json::Value::Null, Problems::default());
+        let value = serde_json::Value::Null;
+        let mut problems = Problems::default();
         let mut at = |x, y| point(&Located::root(&value), x, y, &mut problems);
         assert_eq!(at(151.94, -0.126), Point { x: 15_194, y: -13 });
         assert_eq!(at(20_000_000.0, -20_000_000.0), Point { x: 2_000_000_000, y: -2_000_000_000 });

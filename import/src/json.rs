@@ -29,7 +29,9 @@ static NULL: Value = Value::Null;
 /// # Errors
 /// If the upload is not JSON, is nested deeper than 128 levels, or has more values than the limits above.
 pub(super) fn parse(bytes: &[u8], fields: &[&str]) -> Result<(Value, BTreeSet<String>), serde_json::Error> {
-    let (objects, values, names) = (Cell::new(0), Cell::new(0), RefCell::default());
+    let objects = Cell::new(0);
+    let values = Cell::new(0);
+    let names = RefCell::default();
     let mut deserializer = serde_json::Deserializer::from_slice(bytes);
     let value = FieldFilter { fields, objects: &objects, values: &values, names: &names }.deserialize(&mut deserializer)?;
     deserializer.end()?;

@@ -21,7 +21,9 @@ pub(super) fn read(root: Located<'_>, problems: &mut Problems) -> Draft {
     let levels = draft.levels.len();
     // In a compact layout, each position is relative to the previous seat.
     let mut previous = (root.field("object").text(problems) == Some("compact_layout")).then(Point::default);
-    let (sections, areas, focal) = (root.field("sections"), root.field("areas"), root.field("focal"));
+    let sections = root.field("sections");
+    let areas = root.field("areas");
+    let focal = root.field("focal");
     for section in sections.items(problems) {
         if !section.expect_object(problems) {
             continue;
@@ -75,7 +77,8 @@ fn read_row(row: &Located<'_>, levels: usize, previous: &mut Option<Point>, prob
             read.seats.push(SeatDraft { name, id: None, level: LevelIndex(0), at: Point::default(), kind: SeatKind::Standard });
             continue;
         }
-        let (name, level) = (name(&seat.item(0), problems), level(&seat.item(1), levels, problems));
+        let name = name(&seat.item(0), problems);
+        let level = level(&seat.item(1), levels, problems);
         let at = point(&seat.item(2), &seat.item(3), previous.unwrap_or_default(), problems);
         *previous = previous.map(|_| at);
         read.seats.push(SeatDraft { name, id: None, level, at, kind: kind(&seat.item(4), problems) });
@@ -84,7 +87,9 @@ fn read_row(row: &Located<'_>, levels: usize, previous: &mut Option<Point>, prob
 }
 
 fn read_area(area: &Located<'_>, levels: usize, problems: &mut Problems) -> AreaDraft {
-    let (index, x, y) = (area.field("level"), area.field("x"), area.field("y"));
+    let index = area.field("level");
+    let x = area.field("x");
+    let y = area.field("y");
     AreaDraft {
         name: name(&area.field("name"), problems),
         pointer: area.pointer(),

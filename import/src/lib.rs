@@ -131,7 +131,8 @@ pub fn read_plan(bytes: &[u8], fix: Fix) -> Result<Imported, ImportError> {
 }
 
 fn read_as(format: Format, value: &Value, fix: Fix) -> Result<Imported, ImportError> {
-    let (mut problems, mut warnings) = (Problems::default(), Problems::default());
+    let mut problems = Problems::default();
+    let mut warnings = Problems::default();
     let root = Located::root(value);
     let mut draft: Draft = match format {
         Format::Layout => layout::read(root, &mut problems),

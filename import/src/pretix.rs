@@ -112,7 +112,8 @@ fn read_row(row: &Located<'_>, origin: (f64, f64), categories: &BTreeMap<String,
                 LevelIndex(0)
             }),
         };
-        let (name, id) = (seat.field("seat_number").label(problems), seat.field("seat_guid").label(problems));
+        let name = seat.field("seat_number").label(problems);
+        let id = seat.field("seat_guid").label(problems);
         let at = draft::point(&seat, x, y, problems);
         read.seats.push(SeatDraft { name, id, level, at, kind: SeatKind::Standard });
     }
@@ -130,9 +131,13 @@ fn position(part: &Located<'_>, origin: (f64, f64), problems: &mut Problems) -> 
 
 /// The size of a shape, and its middle. Shapes are only decoration, so invalid numbers count as 0.
 fn shape(area: &Located<'_>, (x, y): (f64, f64)) -> (f64, (f64, f64)) {
-    let (rectangle, circle, ellipse) = (area.field("rectangle"), area.field("circle"), area.field("ellipse"));
-    let (radii, number) = (ellipse.field("radius"), |at: Located<'_>| at.number().unwrap_or(0.0));
-    let (width, height) = (number(rectangle.field("width")), number(rectangle.field("height")));
+    let rectangle = area.field("rectangle");
+    let circle = area.field("circle");
+    let ellipse = area.field("ellipse");
+    let radii = ellipse.field("radius");
+    let number = |at: Located<'_>| at.number().unwrap_or(0.0);
+    let width = number(rectangle.field("width"));
+    let height = number(rectangle.field("height"));
     let radius = number(circle.field("radius"));
     let round = radius * radius + number(radii.field("x")) * number(radii.field("y"));
     (width * height + round * std::f64::consts::PI, (x + width / 2.0, y + height / 2.0))

@@ -69,7 +69,8 @@ pub(super) fn has_only_repeated_blocks(draft: &Draft) -> bool {
             if labels.len() < 2 || !step(position + 1).is_some_and(|within| step(position) > Some(2.0 * within)) {
                 return false;
             }
-            (labels, has_blocks) = (BTreeSet::from([&row.name]), true);
+            labels = BTreeSet::from([&row.name]);
+            has_blocks = true;
         }
     }
     let mut problems = Problems::default();
@@ -100,7 +101,8 @@ pub(super) fn renumber(draft: &mut Draft, notices: &mut Problems) {
         let base = given.unwrap_or_else(|| format!("Section {}", position + 1));
         for mut block in blocks {
             let name = names.number(&base, ' ', 1);
-            let (first, last) = (row_name(block.rows.first()), row_name(block.rows.last()));
+            let first = row_name(block.rows.first());
+            let last = row_name(block.rows.last());
             let detail = format!("{} rows of {base:?}, from {first} to {last}, are now the section {name:?}.", block.rows.len());
             notices.add(Code::Renumbered, || (block.rows.first().map_or_else(String::new, |row| row.pointer.clone()), detail));
             block.name = Some(name);

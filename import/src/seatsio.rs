@@ -204,7 +204,8 @@ fn read_areas(chart: &Located<'_>, around: Inherited, categories: &Categories, a
 
 /// The middle of an area: its centre, or the mean of its corners.
 fn middle(area: &Located<'_>, problems: &mut Problems) -> (f64, f64) {
-    let (center, points) = (area.field("center"), area.field("points"));
+    let center = area.field("center");
+    let points = area.field("points");
     if !center.is_null() {
         return read_xy(&center, problems);
     }

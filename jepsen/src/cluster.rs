@@ -124,9 +124,12 @@ impl Cluster {
             let [http, peer] = addresses[node as usize - 1];
             nodes.push(Node { folder, data, http, peer, child: Mutex::new(None) });
         }
-        let (provider, members) = (Mutex::new(None), Mutex::new((1..=founders).collect()));
+        let provider = Mutex::new(None);
+        let members = Mutex::new((1..=founders).collect());
         let shards = Mutex::new(Shard::all(options.shards).cycle().take(founders as usize).collect());
-        let (operator, admin, http) = (String::new(), String::new(), Http::new()?);
+        let operator = String::new();
+        let admin = String::new();
+        let http = Http::new()?;
         let mut cluster = Self { options, nodes, provider, provider_at, network, http, operator, admin, members, shards };
         for node in 1..=slots {
             fs::write(cluster.config(node), cluster.configuration(node, &files))?;
@@ -153,7 +156,9 @@ impl Cluster {
             file("secret")
         );
         for other in 1..=self.size() {
-            let (peer, http, shard) = (self.peer_address(node, other), self.url(other), self.shard(other));
+            let peer = self.peer_address(node, other);
+            let http = self.url(other);
+            let shard = self.shard(other);
             let _ = write!(text, "[[members]]\nnode = {other}\npeer = \"{peer}\"\nhttp = \"{http}\"\nshard = \"{shard}\"\n\n");
         }
         let certificates = files.join("certificates");
@@ -168,7 +173,8 @@ impl Cluster {
         let _ = write!(text, "[groups]\nevents = {EVENT_GROUPS}\nusers = {USER_GROUPS}\n\n");
         let networks = r#"["127.0.0.0/8", "10.77.0.0/16"]"#;
         text.push_str(&format!("[limits]\nexempt = {networks}\nmetrics_readers = {networks}\nuser_per_minute = 1000000\n\n"));
-        let (entries, kept) = (self.options.snapshot_entries, self.options.snapshot_entries / 4);
+        let entries = self.options.snapshot_entries;
+        let kept = self.options.snapshot_entries / 4;
         let _ = write!(text, "[raft]\nsegment_mib = 8\nsnapshot_entries = {entries}\nkeep_entries = {kept}\n");
         self.options.raft.iter().for_each(|line| text.extend([line, "\n"]));
         text.push_str("\n[threads]\nhttp = 1\nconsensus = 1\n\n");

@@ -38,7 +38,8 @@ impl Disk {
 
     /// Creates and mounts a file system of `mib` MiB below `folder`.
     pub fn create(folder: &Path, name: &str, mib: u64) -> anyhow::Result<Self> {
-        let (image, mount) = (folder.join(format!("{name}.img")), folder.join(name));
+        let image = folder.join(format!("{name}.img"));
+        let mount = folder.join(name);
         fs::create_dir_all(&mount)?;
         File::create(&image)?.set_len(mib << 20)?;
         run(Command::new("mkfs.ext4").args(["-q", "-F"]).arg(&image))?;

@@ -112,21 +112,25 @@ impl Setting {
         std::fs::create_dir_all(&self.folder)?;
         let cluster = self.start().await?;
         let load = Load::begin(&cluster, self.clients, self.seed).await?;
-        let (mut before, mut since) = (changes(&cluster).await?, Instant::now());
+        let mut before = changes(&cluster).await?;
+        let mut since = Instant::now();
         // Leaders are balanced after a start. These changes do not count.
         while since.elapsed() < SETTLED {
             tokio::time::sleep(POLL_INTERVAL).await;
             let now = changes(&cluster).await?;
             if now != before {
-                (before, since) = (now, Instant::now());
+                before = now;
+                since = Instant::now();
             }
         }
-        let (begun, done) = (Instant::now(), load.done());
+        let begun = Instant::now();
+        let done = load.done();
         let mut now = before;
         while begun.elapsed() < time {
             tokio::time::sleep(POLL_INTERVAL.min(time)).await;
             now = changes(&cluster).await?;
-            let (seconds, bookings) = (begun.elapsed().as_secs_f64(), load.done() - done);
+            let seconds = begun.elapsed().as_secs_f64();
+            let bookings = load.done() - done;
             println!(
                 "{seconds:>6.0} s  {:>8.0} bookings/s  leader changes {}  terms {}",
                 bookings as f64 / seconds,

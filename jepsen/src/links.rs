@@ -56,7 +56,9 @@ impl Links {
     /// # Errors
     /// When no port is available.
     pub async fn open(peers: &BTreeMap<u64, SocketAddr>, founders: u64, seed: u64) -> anyhow::Result<Self> {
-        let (mut ways, mut addresses, mut listeners) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
+        let mut ways = BTreeMap::new();
+        let mut addresses = BTreeMap::new();
+        let mut listeners = BTreeMap::new();
         let touched = Arc::new(AtomicU64::new(0));
         for &from in peers.keys() {
             for &to in peers.keys().filter(|to| **to != from) {
@@ -69,7 +71,8 @@ impl Links {
                 ways.insert((from, to), Way { state: watch::Sender::new(Link::default()), touched: touched.clone(), draw });
             }
         }
-        let (routes, mut proxies) = (Arc::new(Routes { ways, processes: Mutex::default() }), JoinSet::new());
+        let routes = Arc::new(Routes { ways, processes: Mutex::default() });
+        let mut proxies = JoinSet::new();
         for ((from, to), listener) in listeners {
             proxies.spawn(routes.clone().serve(listener, from, (to, peers[&to])));
         }
@@ -122,7 +125,8 @@ impl Routes {
 
     /// The node that has opened a connection.
     async fn caller(&self, near: &TcpStream) -> Option<u64> {
-        let (from, to) = (near.peer_addr().ok()?.port(), near.local_addr().ok()?.port());
+        let from = near.peer_addr().ok()?.port();
+        let to = near.local_addr().ok()?.port();
         let processes = Vec::from_iter(self.processes.lock().unwrap_or_else(PoisonError::into_inner).clone());
         tokio::task::spawn_blocking(move || owner::owner(&processes, from, to)).await.ok()?
     }
@@ -154,7 +158,8 @@ async fn forward(near: TcpStream, target: SocketAddr, way: &Way) {
     way.wait_while_cut().await;
     let Ok(far) = TcpStream::connect(target).await else { return };
     let _ = (near.set_nodelay(true), far.set_nodelay(true));
-    let ((near_read, near_write), (far_read, far_write)) = (near.into_split(), far.into_split());
+    let (near_read, near_write) = near.into_split();
+    let (far_read, far_write) = far.into_split();
     // Both directions belong to calls of one node: a cut link blocks its requests and the responses to them.
     tokio::join!(pump(near_read, far_write, way), pump(far_read, near_write, way));
 }

@@ -51,10 +51,12 @@ pub struct Load {
 impl Load {
     /// Puts an event on sale and starts clients that book as fast as they can.
     pub async fn begin(cluster: &Arc<Cluster>, clients: u64, seed: u64) -> anyhow::Result<Self> {
-        let (http, coordinator) = (Http::new()?, cluster.token("coordinator", None)?);
+        let http = Http::new()?;
+        let coordinator = cluster.token("coordinator", None)?;
         let event = setup::event(cluster, &http, &coordinator, "Full House", SEATS, 0).await?;
         let position = setup::position_of(cluster, &event).await.context("no node has the event")?;
-        let (stop, done) = (Arc::default(), Arc::default());
+        let stop = Arc::default();
+        let done = Arc::default();
         let mut load = Self { cluster: cluster.clone(), event, group: position.group.into(), stop, done, tasks: Vec::new() };
         for number in 0..clients {
             let _ = load.client(Activity::Book, &format!("load-{number}"), seed, Duration::ZERO).await?;
@@ -88,7 +90,8 @@ impl Load {
             times: times.clone(),
             keeps: pause > Duration::ZERO,
         };
-        let (stop, done) = (self.stop.clone(), self.done.clone());
+        let stop = self.stop.clone();
+        let done = self.done.clone();
         self.tasks.push(tokio::spawn(client.run(doing, pause, stop, done)));
         Ok(times)
     }
@@ -143,22 +146,27 @@ impl Client {
     /// Sends a request to a random node.
     async fn send_to_any(&mut self, method: Method, path: &str, key: &str, body: Option<&Value>) -> CallResult {
         let base = self.cluster.url(*self.draw.pick(&self.cluster.nodes()));
-        let (token, key) = (Some(self.person.token.as_str()), (method != Method::GET).then_some(key));
+        let token = Some(self.person.token.as_str());
+        let key = (method != Method::GET).then_some(key);
         self.http.send(&Request { method, base: &base, path, token, key, body, within: Some(TIMEOUT), ..Request::default() }).await
     }
 
     /// Books a seat. The booking succeeds when the hold is acknowledged. The seat is released afterwards.
     async fn book(&mut self, turn: u64, stop: &AtomicBool) -> Option<(Instant, Instant)> {
-        let (path, body) = (format!("/event/{}/hold", self.event), json!({"best": {"quantity": 1, "split": true}}));
+        let path = format!("/event/{}/hold", self.event);
+        let body = json!({"best": {"quantity": 1, "split": true}});
         let (held, sent) = self.retry_until_definite(Method::POST, &path, &format!("hold-{turn}"), Some(&body), stop).await?;
         let times = (held.status == 201).then(|| (sent, Instant::now()));
         let path = format!("{path}/{}", held.body["id"].as_str()?);
         if self.keeps {
             // Releases the seat in the background, because that is not measured.
-            let (http, base, token) =
-                (self.http.clone(), self.cluster.url(*self.draw.pick(&self.cluster.nodes())), self.person.token.clone());
+            let http = self.http.clone();
+            let base = self.cluster.url(*self.draw.pick(&self.cluster.nodes()));
+            let token = self.person.token.clone();
             tokio::spawn(async move {
-                let (method, token, key) = (Method::DELETE, Some(token.as_str()), Some(path.as_str()));
+                let method = Method::DELETE;
+                let token = Some(token.as_str());
+                let key = Some(path.as_str());
                 http.send(&Request { method, base: &base, path: &path, token, key, ..Request::default() }).await
             });
         } else {
@@ -221,7 +229,8 @@ mod tests {
 
     #[test]
     fn failures_show_as_a_gap() {
-        let (begun, ms) = (Instant::now(), Duration::from_millis);
+        let begun = Instant::now();
+        let ms = Duration::from_millis;
         let at = |from: u64, to: u64| (begun + ms(from), begun + ms(to));
         // The second request was sent before the leader was killed.
         let times = Times::new(Mutex::new(vec![at(0, 5), at(6, 18), at(400, 900), at(910, 915)]));

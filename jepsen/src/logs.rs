@@ -28,7 +28,8 @@ struct Frame {
 /// # Errors
 /// When a file cannot be read or written.
 pub fn flip_apart(folders: &[PathBuf], most: usize, draw: &mut Draw) -> anyhow::Result<Vec<usize>> {
-    let (mut taken, mut counts) = (BTreeSet::new(), Vec::new());
+    let mut taken = BTreeSet::new();
+    let mut counts = Vec::new();
     for folder in folders {
         let mut found = Vec::new();
         for path in segments(folder)? {
@@ -74,13 +75,16 @@ fn number(bytes: &[u8], at: usize, wide: usize) -> Option<u64> {
 /// The frames of a segment that contain entries, except its last frame. The frames of a segment have the same segment number and
 /// consecutive sequence numbers. Anything after them is left over from earlier use of the file.
 fn frames(bytes: &[u8]) -> Vec<Frame> {
-    let (mut found, mut at, mut before) = (Vec::new(), 0, None);
+    let mut found = Vec::new();
+    let mut at = 0;
+    let mut before = None;
     while bytes.get(at..).is_some_and(|rest| rest.starts_with(b"BXL1")) {
         let (Some(body), Some(segment), Some(sequence)) = (number(bytes, at + 4, 4), number(bytes, at + 8, 8), number(bytes, at + 16, 8))
         else {
             break;
         };
-        let (start, end) = (at + HEADER, at + HEADER + body as usize);
+        let start = at + HEADER;
+        let end = at + HEADER + body as usize;
         let Some(body) = bytes.get(start..end) else { break };
         if before.is_some_and(|before| before != (segment, sequence.wrapping_sub(1))) {
             break;
@@ -96,12 +100,14 @@ fn frames(bytes: &[u8]) -> Vec<Frame> {
 
 /// The entries in the records of a frame; `None` when the body does not consist of records.
 fn entries(body: &[u8]) -> Option<Vec<(u32, u64)>> {
-    let (mut found, mut at) = (Vec::new(), 0);
+    let mut found = Vec::new();
+    let mut at = 0;
     while at < body.len() {
         let group = number(body, at + 1, 4)? as u32;
         at += match body[at] {
             1 | 2 => {
-                let (first, count) = (number(body, at + 21, 8)?, number(body, at + 29, 4)?);
+                let first = number(body, at + 21, 8)?;
+                let count = number(body, at + 29, 4)?;
                 found.extend((first..first + count).map(|index| (group, index)));
                 37 + number(body, at + 33, 4)? as usize
             }
@@ -141,7 +147,8 @@ mod tests {
 
     #[test]
     fn entries_are_found_in_the_bytes_of_a_log() {
-        let (log, found) = (log(), frames(&log()));
+        let found = frames(&log());
+        let log = log();
         assert_eq!(found.iter().map(|frame| frame.entries.clone()).collect::<Vec<_>>(), [vec![(1, 4)], vec![(1, 5), (1, 6), (2, 9)]]);
         assert_eq!(found.iter().map(|frame| log[frame.last]).collect::<Vec<_>>(), [b'e', b's']);
     }

@@ -68,7 +68,8 @@ impl Namespaces {
         ip(&format!("address add {}/24 dev {bridge}", self.address(CLIENTS)))?;
         ip(&format!("link set {bridge} up"))?;
         for node in 1..=self.nodes {
-            let (name, cable) = (self.name(node), format!("{bridge}v{node}"));
+            let name = self.name(node);
+            let cable = format!("{bridge}v{node}");
             ip(&format!("netns add {name}"))?;
             ip(&format!("link add {cable} type veth peer name eth0 netns {name}"))?;
             ip(&format!("link set {cable} master {bridge} up"))?;

@@ -18,7 +18,8 @@ static GIVEN: Mutex<BTreeSet<u16>> = Mutex::new(BTreeSet::new());
 pub fn free_ports(count: usize) -> anyhow::Result<Vec<u16>> {
     let range = std::fs::read_to_string("/proc/sys/net/ipv4/ip_local_port_range").unwrap_or_default();
     let lowest = range.split_whitespace().next().and_then(|low| low.parse::<u64>().ok()).filter(|low| *low >= 20_000).unwrap_or(32_768);
-    let (random, mut given) = (RandomState::new(), GIVEN.lock().unwrap_or_else(PoisonError::into_inner));
+    let random = RandomState::new();
+    let mut given = GIVEN.lock().unwrap_or_else(PoisonError::into_inner);
     let drawn = (0..100_000).map(|draw| (10_000 + random.hash_one(draw) % (lowest - 10_000)) as u16);
     let is_free = |port: &u16| given.insert(*port) && TcpListener::bind((Ipv4Addr::LOCALHOST, *port)).is_ok();
     let ports: Vec<u16> = drawn.filter(is_free).take(count).collect();

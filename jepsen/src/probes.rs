@@ -47,13 +47,15 @@ struct Probe {
 impl Probes {
     /// Creates an event in each event group, and an account in each user group.
     pub async fn open(shared: &Arc<Shared>) -> anyhow::Result<Self> {
-        let (cluster, http) = (&shared.cluster, &shared.http);
+        let cluster = &shared.cluster;
+        let http = &shared.http;
         let staff = cluster.token("coordinator", None)?;
         let mut probes = Self { shared: shared.clone(), by_group: BTreeMap::new() };
         let venue = |turn| json!({"name": format!("Probe {turn}"), "city": "Testville", "country": "DE", "time_zone": "Europe/Berlin"});
         probes.by_group.insert(CATALOG, Probe::new(Method::POST, "/venue".into(), &staff, venue));
         for attempt in 0..ATTEMPTS {
-            let (found, name) = (probes.by_group.len() as u64 - 1, format!("probe-{attempt}"));
+            let found = probes.by_group.len() as u64 - 1;
+            let name = format!("probe-{attempt}");
             let probe = if found < EVENT_GROUPS {
                 let path = format!("/event/{}/block", setup::event(cluster, http, &staff, &name, 1, 0).await?);
                 let action = |turn| json!({"seats": [0], "action": if turn % 2 == 0 { "block" } else { "unblock" }, "reason": "probe"});
@@ -73,8 +75,11 @@ impl Probes {
 
     /// Writes to all groups until `work` is complete. Returns its result, and the longest gap of any group.
     pub async fn during<T>(&self, work: impl Future<Output = T>) -> (T, Gap) {
-        let (from, mut in_flight) = (Instant::now(), FuturesUnordered::new());
-        let (mut work, mut ticks, mut turn) = (std::pin::pin!(work), tokio::time::interval(INTERVAL), ATTEMPTS);
+        let from = Instant::now();
+        let mut in_flight = FuturesUnordered::new();
+        let mut work = std::pin::pin!(work);
+        let mut ticks = tokio::time::interval(INTERVAL);
+        let mut turn = ATTEMPTS;
         ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         let result = loop {
             tokio::select! {
@@ -93,9 +98,13 @@ impl Probes {
 
     /// Sends a write to the node whose turn it is. Returns the group that took it, if one did.
     async fn write(&self, probe: &Probe, turn: u64) -> anyhow::Result<Option<u64>> {
-        let (nodes, sent) = (self.shared.cluster.nodes(), Instant::now());
-        let (base, path) = (self.shared.cluster.url(nodes[turn as usize % nodes.len()]), probe.path.as_str());
-        let (key, body, token) = (format!("probe {turn} {path}"), (probe.body)(turn), Some(probe.token.as_str()));
+        let nodes = self.shared.cluster.nodes();
+        let sent = Instant::now();
+        let base = self.shared.cluster.url(nodes[turn as usize % nodes.len()]);
+        let path = probe.path.as_str();
+        let key = format!("probe {turn} {path}");
+        let body = (probe.body)(turn);
+        let token = Some(probe.token.as_str());
         let method = probe.method.clone();
         let request = Request { method, base: &base, path, token, key: Some(&key), body: Some(&body), ..Request::default() };
         match self.shared.http.send(&request).await {

@@ -33,7 +33,8 @@ pub struct Draw {
 impl Published {
     /// The seed that follows from the secret, the join list and the beacon; `None` until the draw.
     pub fn seed(&self) -> Option<Hash> {
-        let ((early, root), draw) = (self.closing?, self.draw.as_ref()?);
+        let (early, root) = self.closing?;
+        let draw = self.draw.as_ref()?;
         Some(sha256(&[&draw.secret, &root, &early.to_be_bytes(), draw.beacon.as_bytes()]))
     }
 

@@ -39,8 +39,10 @@ impl Plot {
         );
         let mut plot = Self { text: String::new(), end };
         for (name, from, to) in windows(records) {
-            let (from, to) = (plot.x(from), plot.x(to.min((end * 1e9) as u64)));
-            let (width, height) = ((to - from).max(1.0), HEIGHT - 2.0 * EDGE + 20.0);
+            let from = plot.x(from);
+            let to = plot.x(to.min((end * 1e9) as u64));
+            let width = (to - from).max(1.0);
+            let height = HEIGHT - 2.0 * EDGE + 20.0;
             let _ = writeln!(
                 text,
                 "<rect x=\"{from:.1}\" y=\"{:.1}\" width=\"{width:.1}\" height=\"{height:.1}\" fill=\"#f4c7c3\" \
@@ -91,7 +93,8 @@ pub fn latency(records: &[Record]) -> String {
     let end = records.last().map_or(0, |record| record.time);
     for op in operations(records) {
         let seconds = (op.to.min(end) - op.from) as f64 / 1e9;
-        let (x, y) = (plot.x(op.from), y(seconds));
+        let x = plot.x(op.from);
+        let y = y(seconds);
         let _ = writeln!(plot.text, "<circle cx=\"{x:.1}\" cy=\"{y:.1}\" r=\"1.2\" fill=\"{}\"/>", colour(op.end));
     }
     plot.finish()
@@ -145,8 +148,11 @@ pub fn page(plan: &Plan, records: &[Record], outcome: &Outcome) -> String {
     text.push_str("<tr><th>fault<th>from<th>to<th>no writes for<th>\n");
     for fault in &outcome.faults {
         let number = |name: &str| fault[name].as_f64().map_or("-".to_owned(), |seconds| format!("{seconds:.2} s"));
-        let (from, to, without) = (number("from_s"), number("to_s"), number("without_service_s"));
-        let (name, note) = (fault["fault"].as_str().unwrap_or(""), escape(fault["note"].as_str().unwrap_or("")));
+        let from = number("from_s");
+        let to = number("to_s");
+        let without = number("without_service_s");
+        let name = fault["fault"].as_str().unwrap_or("");
+        let note = escape(fault["note"].as_str().unwrap_or(""));
         let _ = writeln!(text, "<tr><td>{name}<td>{from}<td>{to}<td>{without}<td>{note}");
     }
     let _ = write!(text, "</table><h2>Timeline</h2>{}", timeline(records));
@@ -164,7 +170,8 @@ fn timeline(records: &[Record]) -> String {
     let mut text = format!("<p>The first {} of {all} operations.</p><svg viewBox=\"0 0 {WIDTH} {height}\" font-size=\"6\">\n", ops.len());
     let x = |time: u64| 20.0 + (WIDTH - 30.0) * time.min(end) as f64 / end as f64;
     for op in &ops {
-        let (from, y) = (x(op.from), op.process * 8);
+        let from = x(op.from);
+        let y = op.process * 8;
         let width = (x(op.to) - from).max(1.0);
         let tip = escape(&format!("{} {} -> {:?} {}", op.f, op.asked, op.end, op.got));
         let _ = writeln!(

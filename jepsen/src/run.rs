@@ -284,7 +284,8 @@ async fn inject_in_turn(
 
 fn outcome(plan: &Plan, (begun, records): (u64, &[Record]), verdict: Verdict, struck: &[InjectedFault], skipped: Vec<String>) -> Outcome {
     let ended = || records.iter().filter(|record| record.process != NEMESIS && record.kind != Kind::Invoke);
-    let (operations, ok) = (ended().count() as u64, ended().filter(|record| record.kind == Kind::Ok).count() as u64);
+    let operations = ended().count() as u64;
+    let ok = ended().filter(|record| record.kind == Kind::Ok).count() as u64;
     // Operations of the setup do not count.
     let first = struck.first().map_or(u64::MAX, |struck| struck.from).min(begun + plan.time.as_nanos() as u64);
     let of_load = |record: &&Record| (begun..first).contains(&record.time) && record.kind != Kind::Info;

@@ -31,7 +31,8 @@ impl Shard {
     /// Parses `i/n`.
     pub fn parse(text: &str) -> Option<Self> {
         let (index, count) = text.split_once('/')?;
-        let (index, count) = (index.parse().ok()?, count.parse().ok()?);
+        let index = index.parse().ok()?;
+        let count = count.parse().ok()?;
         (1..=count).contains(&index).then_some(Self { index, count })
     }
 

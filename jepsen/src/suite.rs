@@ -73,7 +73,8 @@ impl Suite {
             })
         };
         let lasting: Vec<Fault> = still().filter(|fault| !fault.loses_a_node() && !fault.needs_a_restore()).collect();
-        let (net, shards) = (Net::Links, 1);
+        let net = Net::Links;
+        let shards = 1;
         let mixed = |name: &str, workload: Workload, time: Duration| Cell {
             name: name.into(),
             workload,
@@ -96,7 +97,8 @@ impl Suite {
         // Few faults are combined with these, so that the members change often.
         let moving = [Fault::Kill, Fault::KillLeader, Fault::Pause, Fault::PauseLeader];
         let faults = all().filter(|fault| fault.changes_members() || moving.contains(fault)).collect();
-        let (workload, time) = (Workload::Membership, self.cell * 3);
+        let workload = Workload::Membership;
+        let time = self.cell * 3;
         cells.push(Cell { name: "membership-mixed".into(), workload, faults, time, net, shards });
         if has_namespaces {
             cells.push(Cell { net: Net::Namespaces, ..mixed("seat-namespaces", Workload::Seat, self.cell * 2) });
@@ -154,7 +156,8 @@ impl Suite {
     /// The tables of completed runs in Markdown: one line per run, and one line per fault. Also returns the worst of their results.
     pub fn table(&self) -> (String, WorstResult) {
         let head = "| run | operations | faults | no writes for, p50 | max | reads: all, failed, over 1 s | valid |\n";
-        let (mut text, mut worst) = (format!("{head}|---|---|---|---|---|---|---|\n"), WorstResult::Valid);
+        let mut text = format!("{head}|---|---|---|---|---|---|---|\n");
+        let mut worst = WorstResult::Valid;
         let mut by_fault: BTreeMap<String, Vec<f64>> = BTreeMap::new();
         for cell in self.cells() {
             let folder = self.folder.join(&cell.name);
@@ -232,7 +235,8 @@ fn row(name: &str, outcome: &Outcome) -> String {
         0 => "-".to_owned(),
         all => format!("{all}, {}, {}", read_count("failed"), read_count("slow")),
     };
-    let (half, most) = (at(&without, 0.5), at(&without, 1.0));
+    let half = at(&without, 0.5);
+    let most = at(&without, 1.0);
     format!("| {name} | {} | {} | {half} | {most} | {reads} | {valid} |", outcome.operations, outcome.faults.len())
 }
 

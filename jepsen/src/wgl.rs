@@ -147,13 +147,15 @@ impl List {
     }
 
     fn unlink(&mut self, place: usize) {
-        let (before, next) = (self.before[place], self.next[place]);
+        let before = self.before[place];
+        let next = self.next[place];
         self.next[before] = next;
         self.before[next] = before;
     }
 
     fn link(&mut self, place: usize) {
-        let (before, next) = (self.before[place], self.next[place]);
+        let before = self.before[place];
+        let next = self.next[place];
         self.next[before] = place;
         self.before[next] = place;
     }
@@ -230,7 +232,8 @@ mod tests {
     #[test]
     fn it_agrees_with_brute_force() {
         let mut draw = Draw::new(1);
-        let (mut legal, mut total) = (0, 0);
+        let mut legal = 0;
+        let mut total = 0;
         for _ in 0..100_000 {
             let calls = drawn(&mut draw);
             let wanted = brute_force(&calls);

@@ -224,7 +224,8 @@ fn best_available() {
             held += usize::from(is_hold(&reply.outcome));
         }
         nanos.sort_unstable();
-        let (middle, high) = (nanos[nanos.len() / 2], nanos[nanos.len() * 99 / 100]);
+        let middle = nanos[nanos.len() / 2];
+        let high = nanos[nanos.len() * 99 / 100];
         println!(
             "best {quantity} of 1,000 free in {SEATS}, the whole command{:>10} p50 {middle} ns, p99 {high} ns, {held} of 400 held",
             ""

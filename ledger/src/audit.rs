@@ -266,7 +266,9 @@ pub struct Audit {
 impl Audit {
     pub fn push(&mut self, at: Timestamp, actor: Option<UserId>, action: AuditAction, object: &str, detail: &str, address: &str) {
         let number = self.entries.next_number();
-        let (object, detail, address) = (truncate_text(object), truncate_text(detail), truncate_text(address));
+        let object = truncate_text(object);
+        let detail = truncate_text(detail);
+        let address = truncate_text(address);
         let mut entry = AuditEntry { number, at, actor, action, object, detail, address, hash: [0; 32] };
         entry.hash = chain_hash(&self.head, &entry);
         self.store(entry);
@@ -330,7 +332,8 @@ impl Audit {
             return Err(CodecError::broken("an audit trail of invalid length"));
         }
         self.entries = CowQueue::starting_at(root.first);
-        (self.root, self.head) = (root.hash, root.hash);
+        self.root = root.hash;
+        self.head = root.hash;
         Ok(())
     }
 
@@ -391,12 +394,13 @@ mod tests {
 
     #[test]
     fn an_entry_covers_all_before_it() {
-        let (one, other) = (trail(3), {
+        let one = trail(3);
+        let other = {
             let mut audit = trail(1);
             audit.push(Timestamp(1), None, AuditAction::RoleChanged, "usr_1", "customer -> gate", "");
             audit.push(Timestamp(2), Some(UserId(7)), AuditAction::RoleChanged, "usr_1", "customer -> gate", "");
             audit
-        });
+        };
         assert_ne!(one.entry(2).unwrap().hash, other.entry(2).unwrap().hash);
         assert_eq!(one.entry(0).unwrap().hash, other.entry(0).unwrap().hash);
         one.check().unwrap();

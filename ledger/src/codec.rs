@@ -51,7 +51,8 @@ impl From<minicbor::decode::Error> for CodecError {
 
 /// An encoded value without its texts. Whatever is not valid CBOR is kept as it is.
 pub(crate) fn without_texts(encoded: &[u8]) -> Vec<u8> {
-    let (mut kept, mut rest) = (Vec::with_capacity(encoded.len()), encoded);
+    let mut kept = Vec::with_capacity(encoded.len());
+    let mut rest = encoded;
     while let Some((item, after, is_text)) = next_item(rest) {
         if !is_text {
             kept.extend_from_slice(item);
@@ -64,7 +65,8 @@ pub(crate) fn without_texts(encoded: &[u8]) -> Vec<u8> {
 
 /// The first item, the bytes after it, and whether it is a text. Of arrays, maps and tags, only the head is an item.
 fn next_item(bytes: &[u8]) -> Option<(&[u8], &[u8], bool)> {
-    let (major, info) = (bytes.first()? >> 5, bytes.first()? & 0x1f);
+    let major = bytes.first()? >> 5;
+    let info = bytes.first()? & 0x1f;
     let argument_bytes = match info {
         0..24 => 0,
         24..28 => 1 << (info - 24),

@@ -143,7 +143,9 @@ mod tests {
 
     #[test]
     fn order_of_records_does_not_matter_and_removal_undoes_addition() {
-        let (a, b, c) = (hash(1, &[1]), hash(1, &[2]), hash(2, &[1]));
+        let a = hash(1, &[1]);
+        let b = hash(1, &[2]);
+        let c = hash(2, &[1]);
         let mut one = Accumulator::default();
         let mut two = Accumulator::default();
         [a, b, c, b].into_iter().for_each(|record| one.add(record));

@@ -176,7 +176,9 @@ mod tests {
     #[test]
     fn numbers_are_consecutive_and_only_acknowledged_records_are_removed() {
         let user = UserId::new(1, Slot::new(4), 1);
-        let (mut outbox, mut acknowledged, mut last) = (Outbox::default(), 0, 0);
+        let mut outbox = Outbox::default();
+        let mut acknowledged = 0;
+        let mut last = 0;
         let mut frozen = (outbox.clone(), 0..0);
         for step in 0..3000_u64 {
             let size = step * 7919 % 97;

@@ -251,7 +251,8 @@ impl Requests {
     }
 
     fn is_over_limit(&self, kind: Kind) -> bool {
-        let (table, limit) = (&self.tables[kind as usize], self.limit_of(kind));
+        let table = &self.tables[kind as usize];
+        let limit = self.limit_of(kind);
         table.len() > limit || (kind == Kind::Refusal && table.len() > 1 && table.bytes() > limit * REFUSAL_BYTES)
     }
 
@@ -296,7 +297,8 @@ impl Requests {
     /// A description of the first broken invariant.
     pub fn check_invariants(&self) -> Result<(), String> {
         let mut digest = Accumulator::default();
-        let (mut last, mut count) = ((Kind::Refusal, Steady::default()), 0);
+        let mut last = (Kind::Refusal, Steady::default());
+        let mut count = 0;
         for (kind, position, record, reply) in self.all() {
             let id = record.request().id;
             if self.places.find(id.hash64(), |found| found == index_entry(kind, position)).is_none() {
@@ -305,7 +307,8 @@ impl Requests {
             if last.0 == kind && record.at < last.1 {
                 return Err(format!("the reply at position {position} of {} is older than the previous one", kind.table()));
             }
-            (last, count) = ((kind, record.at), count + 1);
+            last = (kind, record.at);
+            count = count + 1;
             digest.add(hash(kind, record, reply));
         }
         let expected: u64 = self.tables.iter().map(Table::len).sum();
@@ -317,7 +320,8 @@ impl Requests {
 
     pub(crate) fn write_snapshot(&self, writer: &mut FrameWriter<'_>) {
         for (kind, _, record, reply) in self.all() {
-            let (request, reply) = (record.request(), reply.to_vec());
+            let request = record.request();
+            let reply = reply.to_vec();
             writer.record(REMEMBERED, &Remembered { request, at: record.at, slot: record.slot.number(), table: kind as u8, reply });
         }
     }
@@ -361,7 +365,8 @@ const fn index_entry(kind: Kind, position: u64) -> u32 {
 
 /// The texts of refusals do not count: builds that differ only in wording must agree on the digest.
 fn hash(kind: Kind, record: &Record, reply: &[u8]) -> u128 {
-    let (request, place) = (record.request(), u32::from(record.slot.number()) << 2 | kind as u32);
+    let request = record.request();
+    let place = u32::from(record.slot.number()) << 2 | kind as u32;
     let hasher = RecordHasher::new(TAG).u128(request.id.0).u64(request.fingerprint).u64(record.at.0).u32(place);
     match kind {
         Kind::Refusal => hasher.bytes(&codec::without_texts(reply)).finish(),

@@ -184,7 +184,8 @@ impl<'a> FrameReader<'a> {
         }
         let rest = &self.frame[self.place..];
         let (length, rest) = rest.split_first_chunk::<LENGTH_BYTES>().ok_or_else(|| CodecError::broken("a truncated record length"))?;
-        let (start, length) = (self.place + LENGTH_BYTES, u32::from_be_bytes(*length) as usize);
+        let start = self.place + LENGTH_BYTES;
+        let length = u32::from_be_bytes(*length) as usize;
         if length > rest.len() {
             return Err(CodecError::broken("a truncated record"));
         }

@@ -93,14 +93,16 @@ fn frames(ledger: &impl Machine) -> Vec<Vec<u8>> {
 /// Runs a line `apply ...`. Returns the three lines that follow it.
 fn apply<M: Machine<Command: Debug, Outcome: Debug>>(ledger: &mut M, line: &str) -> Result<[String; 3], String> {
     let (at, hex) = line.strip_prefix("apply ").unwrap().split_once(' ').unwrap();
-    let (command, mut changes) = (M::decode_command(&bytes(hex)).map_err(|error| error.to_string())?, Vec::new());
+    let command = M::decode_command(&bytes(hex)).map_err(|error| error.to_string())?;
+    let mut changes = Vec::new();
     let reply = ledger.apply(Timestamp(at.parse().unwrap()), &command, &mut changes);
     Ok([describe(&command), describe(&reply), describe(&changes)])
 }
 
 /// Replays a history. The error describes the first difference.
 fn replay<M: Machine<Command: Debug, Outcome: Debug>>(history: &str) -> Result<(), String> {
-    let (mut ledger, lines) = (M::default(), history.lines().skip(1).collect::<Vec<_>>());
+    let mut ledger = M::default();
+    let lines = history.lines().skip(1).collect::<Vec<_>>();
     let (snapshot, steps) = lines.split_last().unwrap();
     for step in steps.chunks(4) {
         let actual = apply(&mut ledger, step[0]).map_err(|error| format!("command: {}\n{error}\n{FORMAT_CHANGED}", step[1]))?;
@@ -123,7 +125,8 @@ fn replay<M: Machine<Command: Debug, Outcome: Debug>>(history: &str) -> Result<(
 /// Adds the results to a history that has only its title and its commands.
 fn complete<M: Machine<Command: Debug, Outcome: Debug>>(history: &str) -> String {
     let (title, commands) = history.split_once('\n').unwrap();
-    let (mut ledger, mut text) = (M::default(), format!("{title}\n"));
+    let mut ledger = M::default();
+    let mut text = format!("{title}\n");
     let raise = format!("apply 0 {}", Hex(&M::encode_command(&M::raise(Level::newest()))));
     for line in raise.lines().chain(commands.lines()).take(COMMANDS_MAX) {
         // Some tests send commands of a later level, which this build cannot decode.
@@ -136,10 +139,14 @@ fn complete<M: Machine<Command: Debug, Outcome: Debug>>(history: &str) -> String
 
 /// Encoded commands that no recorded test sends. They follow the fuzzer's seeds of this target and name, and use their ids.
 fn more_commands(target: &str, name: &str) -> Vec<Vec<u8>> {
-    let (user, event, id) = (UserId(1), EventId(900), OrderId(5 << 16));
+    let user = UserId(1);
+    let event = EventId(900);
+    let id = OrderId(5 << 16);
     let request = |id| Request { id: RequestId(id), fingerprint: 0 };
     let order = LostOrder { id, event, total: 2_500, currency: Currency::parse("EUR").unwrap() };
-    let (known_start, starts_at, topics) = (Timestamp(5), Timestamp(6), Topics { has_details: true, announcement: Some(1) });
+    let known_start = Timestamp(5);
+    let starts_at = Timestamp(6);
+    let topics = Topics { has_details: true, announcement: Some(1) };
     let of_accounts = [
         AccountCommand::Email { user, command: EmailCommand::Own { email: "a@b".into() } },
         AccountCommand::EventChanged { request: request(1), event, known_start, starts_at, waiting: vec![], topics },
@@ -157,7 +164,8 @@ fn more_commands(target: &str, name: &str) -> Vec<Vec<u8>> {
 
 /// The histories of a new corpus: the commands that `apply_recorded` printed in other tests, and the seeds of the fuzzer.
 fn freeze(printed: &str) -> String {
-    let (mut all, mut test) = (Vec::<((&str, String), &str)>::new(), "");
+    let mut all = Vec::<((&str, String), &str)>::new();
+    let mut test = "";
     let seeds = fs::read_to_string(in_crate("../fuzz/ledger-seeds.txt")).unwrap();
     for line in printed.lines().chain(seeds.lines()) {
         match line.split(' ').collect::<Vec<_>>()[..] {
@@ -234,7 +242,9 @@ fn is_frozen(variant: &Variant, inner: &[&str], all: &[Variant], commands: &[(St
 
 #[test]
 fn every_kind_of_command_is_frozen() {
-    let (histories, all, mut commands) = (histories(), variants(), Vec::new());
+    let histories = histories();
+    let all = variants();
+    let mut commands = Vec::new();
     for (_, history) in &histories {
         let of = format!("{}Command", words(history).next().unwrap());
         for command in history.lines().skip(2).step_by(4) {

@@ -183,7 +183,9 @@ impl Feed {
         self.hub.publish(group.0, index, changes);
         self.note_for_index(changes);
         let Some(wakers) = self.wakers.get(&group) else { return };
-        let (mut outbox, mut attempts, mut catalog) = (false, false, false);
+        let mut outbox = false;
+        let mut attempts = false;
+        let mut catalog = false;
         let mut last_sale = None;
         for change in changes {
             self.counts.note(change);

@@ -48,7 +48,10 @@ impl Replicas {
 
     /// Creates the state machine of each group, which applies its log to the replica.
     pub fn machines(&self, feed: &Arc<Feed>) -> Machines {
-        let (counts, catalog, events, users) = (self.counts, self.catalog.clone(), self.events.clone(), self.users.clone());
+        let counts = self.counts;
+        let catalog = self.catalog.clone();
+        let events = self.events.clone();
+        let users = self.users.clone();
         let feed = Arc::clone(feed);
         Arc::new(move |group| match counts.kind(group) {
             Some(GroupKind::Events) => events[&group].machine(Arc::clone(&feed)),
@@ -106,7 +109,9 @@ impl<M: Machine> Replica<M> {
     /// The state machine that applies a group's log to this replica and publishes the changes to `feed`. If the group was stopped and is
     /// opened again, the replica is emptied first: a snapshot or the log from its start follows.
     pub fn machine(&self, feed: Arc<Feed>) -> Box<dyn StateMachine> {
-        let (group, state, reached) = (self.group, Arc::clone(&self.state), Arc::clone(&self.reached));
+        let group = self.group;
+        let state = Arc::clone(&self.state);
+        let reached = Arc::clone(&self.reached);
         let applier = Applier { group, state, reached, feed, changes: Vec::new(), is_restored: false };
         if self.index() > 0 {
             applier.replace(M::default(), 0);
@@ -247,7 +252,8 @@ mod tests {
 
     #[test]
     fn a_group_that_is_opened_again_begins_with_an_empty_copy() {
-        let (dir, group) = (tempfile::tempdir().unwrap(), GroupId(0));
+        let dir = tempfile::tempdir().unwrap();
+        let group = GroupId(0);
         let journal = Journal::open(dir.path(), [group].into_iter(), 1 << 20).unwrap();
         let lists = Arc::new(JoinLists::new(dir.path()));
         let feed = Arc::new(Feed::new(Hub::new(), journal, lists, [group].into_iter()));

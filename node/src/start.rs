@@ -70,7 +70,8 @@ async fn start(config: Config, stop: BoxFuture<'static, ()>) -> anyhow::Result<(
     let certificates = Arc::new(Certificates::open(&config)?);
     let keyring = Keyring::new(&secret, &config.tickets)?;
     let mut api = api_config::config(&config, secret, certificates.clients.clone());
-    let (hub, shard) = (Hub::new(), own_shard(&config));
+    let hub = Hub::new();
+    let shard = own_shard(&config);
     let lists = Arc::new(JoinLists::new(&config.data_dir));
     let feed = Arc::new(Feed::new(Arc::clone(&hub), journal(&config, shard)?, lists, config.groups.of_shard(shard)));
 
@@ -154,7 +155,8 @@ pub(crate) fn assemble(
     let shared_files = SharedFiles { images: Arc::clone(&media), lists: Arc::clone(feed.lists()), archive: Arc::clone(&archive) };
     raft.announce_settings(shared_settings::fingerprints(config, secret));
     let event_groups: Vec<GroupId> = replicas.events.keys().copied().collect();
-    let (beacon, mail) = (Beacon::new(&config.beacon)?, service::mail::State::new(config, mail::open(config)?, standby.clone())?);
+    let beacon = Beacon::new(&config.beacon)?;
+    let mail = service::mail::State::new(config, mail::open(config)?, standby.clone())?;
     let service = Arc::new_cyclic(|this| Service {
         this: Weak::clone(this),
         node: config.node,

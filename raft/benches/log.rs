@@ -39,7 +39,8 @@ struct Run {
 fn main() {
     let base = std::env::var_os("BOXOFFICE_BENCH_DIR").map_or_else(|| PathBuf::from(env!("CARGO_TARGET_TMPDIR")), PathBuf::from);
     let number = |name: &str, default: u64| std::env::var(name).ok().and_then(|text| text.parse().ok()).unwrap_or(default);
-    let (seconds, runs) = (number("BOXOFFICE_BENCH_SECONDS", 2), number("BOXOFFICE_BENCH_RUNS", 3).max(1));
+    let seconds = number("BOXOFFICE_BENCH_SECONDS", 2);
+    let runs = number("BOXOFFICE_BENCH_RUNS", 3).max(1);
     let dir = base.join(format!("bench-log-{}", std::process::id()));
 
     println!("durable log, {ENTRY_BYTES}-byte entries, each append acknowledged after fdatasync; median of {runs} runs of {seconds} s");
@@ -73,7 +74,8 @@ fn main() {
 }
 
 fn print(groups: u32, writers: usize, run: &Run) {
-    let (stats, latency) = (&run.stats, &run.latency_us);
+    let stats = &run.stats;
+    let latency = &run.latency_us;
     let payload = stats.entry_bytes as f64;
     println!(
         "{groups:>6} {writers:>8} {:>11.0} {:>9.0} {:>9.1} {:>9} {:>9} {:>10} {:>10} {:>9.2} {:>9.2} {:>9.2}",
@@ -109,7 +111,8 @@ fn run(dir: &Path, groups: u32, writers: usize, time: Duration) -> Run {
     let acked = Arc::new(Acked { writers: Mutex::new((0..writers).collect()), some: Condvar::new() });
     let mut sent: Vec<Option<Instant>> = vec![None; writers];
     let mut latency_us = Vec::new();
-    let (start, cpu) = (Instant::now(), cpu_seconds());
+    let start = Instant::now();
+    let cpu = cpu_seconds();
     let mut ready = Vec::new();
     while start.elapsed() < time {
         {
@@ -128,7 +131,8 @@ fn run(dir: &Path, groups: u32, writers: usize, time: Duration) -> Run {
             append(&handles[group], &mut next[group], payload.clone(), writer, &acked);
         }
     }
-    let (seconds, cpu) = (start.elapsed().as_secs_f64(), cpu_seconds() - cpu);
+    let seconds = start.elapsed().as_secs_f64();
+    let cpu = cpu_seconds() - cpu;
     let stats = log.stats();
     log.close().expect("the log closes");
     latency_us.sort_unstable();

@@ -55,7 +55,9 @@ pub enum EntriesError {
 /// # Errors
 /// If this build does not know its format.
 pub(crate) fn decode(entry: Entry) -> Result<LogEntry, EntriesError> {
-    let (index, term, node) = (entry.id.index, entry.id.term, entry.id.node);
+    let index = entry.id.index;
+    let term = entry.id.term;
+    let node = entry.id.node;
     let content = content(entry).map_err(|error| EntriesError::Unknown { index, reason: error.to_string() })?;
     Ok(LogEntry { index, term, node, content })
 }

@@ -84,7 +84,8 @@ fn upper(step: usize) -> u64 {
     if step < 4 {
         return step as u64;
     }
-    let (doubling, quarter) = (step as u32 / 4 + 1, step as u64 % 4);
+    let doubling = step as u32 / 4 + 1;
+    let quarter = step as u64 % 4;
     ((quarter + 5) << (doubling - 2)) - 1
 }
 

@@ -56,7 +56,8 @@ pub fn read(folder: &Path) -> anyhow::Result<Vec<String>> {
 impl Journal {
     /// Replaces the folder's journal by one with these texts, and opens it for appending.
     pub fn create(folder: &Path, texts: impl Iterator<Item = String>) -> anyhow::Result<Self> {
-        let (path, fresh) = (folder.join(FILE), folder.join("journal.new"));
+        let path = folder.join(FILE);
+        let fresh = folder.join("journal.new");
         let write = || -> std::io::Result<File> {
             let mut out = std::io::BufWriter::new(File::create(&fresh)?);
             texts.map(|text| line_of(&text)).try_for_each(|line| out.write_all(&line))?;

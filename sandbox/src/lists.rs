@@ -59,7 +59,8 @@ impl<T: Row> List<'_, T> {
         form.check_names(&PAGING.into_iter().chain(self.filter).collect::<Vec<_>>())?;
         let limit = limit(form)?;
         let since_ms = since_ms(form)?.max(self.kept_from_ms);
-        let (older_than, newer_than) = (self.cursor(form, "starting_after")?, self.cursor(form, "ending_before")?);
+        let older_than = self.cursor(form, "starting_after")?;
+        let newer_than = self.cursor(form, "ending_before")?;
         if older_than.is_some() && newer_than.is_some() {
             return Err(ApiError::invalid("parameters_exclusive", "You may only specify one of starting_after and ending_before."));
         }

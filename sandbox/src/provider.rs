@@ -213,7 +213,8 @@ impl Provider {
             Some(error) => fail(&mut draft, call, error),
             None => call.run(&mut draft).into(),
         };
-        let (after, mut records) = (draft.after, draft.records);
+        let after = draft.after;
+        let mut records = draft.records;
         // A refusal that changes nothing is not stored: a retry gets the same response, or succeeds if that is possible by then.
         if let Some(key) = key.filter(|_| error.is_some() || !records.is_empty()) {
             let body = String::from_utf8_lossy(&reply.body).into_owned();

@@ -145,14 +145,16 @@ impl ProviderState {
 
     fn put_intent(&mut self, intent: Intent) {
         self.newest = self.newest.max(intent.seq);
-        let (id, settles_ms) = (intent.id.clone(), intent.settles_ms);
+        let id = intent.id.clone();
+        let settles_ms = intent.settles_ms;
         let before = self.intents.put(intent).and_then(|before| before.settles_ms);
         self.track_settling(before, settles_ms, Settling::Intent(id));
     }
 
     fn put_refund(&mut self, refund: Refund) {
         self.newest = self.newest.max(refund.seq);
-        let (id, settles_ms) = (refund.id.clone(), refund.settles_ms);
+        let id = refund.id.clone();
+        let settles_ms = refund.settles_ms;
         let before = self.refunds.put(refund);
         self.track_settling(before.and_then(|before| before.settles_ms), settles_ms, Settling::Refund(id));
     }

@@ -30,7 +30,9 @@ impl LocalDay {
             3 | 23 => "rd",
             _ => "th",
         };
-        let (short_month, short_day, day) = (&month[..SHORT], &weekday[..SHORT], self.day);
+        let short_month = &month[..SHORT];
+        let short_day = &weekday[..SHORT];
+        let day = self.day;
         let others = match (self.month, self.weekday) {
             (9, 4) => " sept thur thurs",
             (9, 2) => " sept tues",
@@ -70,7 +72,8 @@ impl Days {
 
     /// Whether `at` is on one of these days, relative to `now`. Both are local times of the same city, in microseconds.
     pub(crate) fn contains(self, at_us: u64, now_us: u64) -> bool {
-        let (day, today) = (at_us / DAY_US, now_us / DAY_US);
+        let day = at_us / DAY_US;
+        let today = now_us / DAY_US;
         // 1 January 1970 was a Thursday. 0 is Monday.
         let weekday = |day: u64| (day + 3) % 7;
         match self {

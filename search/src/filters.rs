@@ -26,7 +26,8 @@ pub(crate) fn matches_nothing(query: &Query) -> bool {
 
 /// Keeps the events that pass the query's filters. Filters by single words and ids have been applied before.
 pub(crate) fn narrow(matches: &mut Matches, segment: &SegmentReader, tables: &Tables, query: &Query, now_us: u64) -> tantivy::Result<()> {
-    let (columns, currency) = (segment.fast_fields(), query.currency.map(currency_number));
+    let columns = segment.fast_fields();
+    let currency = query.currency.map(currency_number);
     let series = query.series.as_deref().map(series_number);
     let ranges = [
         (SERIES, series, series),

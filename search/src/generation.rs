@@ -113,7 +113,8 @@ impl OpenGeneration {
             return Err(error);
         }
         self.reader.reload()?;
-        let (before, searcher) = (self.view.read().clone(), self.reader.searcher());
+        let before = self.view.read().clone();
+        let searcher = self.reader.searcher();
         let tables = Tables::of(&searcher, Some((&before.searcher, &before.tables)));
         *self.view.write() = View { searcher, tables, position: Some(position) };
         Ok(())
@@ -130,8 +131,10 @@ pub(crate) fn fingerprints(searcher: &Searcher) -> tantivy::Result<Vec<(u128, Fi
     let mut found = Vec::with_capacity(usize::try_from(searcher.num_docs()).unwrap_or(0));
     for segment in searcher.segment_readers() {
         let columns = segment.fast_fields();
-        let (high, low) = (columns.u64(ID_HIGH)?, columns.u64(ID_LOW)?);
-        let (content, figures) = (columns.u64(CONTENT_FINGERPRINT)?, columns.u64(FIGURES_FINGERPRINT)?);
+        let high = columns.u64(ID_HIGH)?;
+        let low = columns.u64(ID_LOW)?;
+        let content = columns.u64(CONTENT_FINGERPRINT)?;
+        let figures = columns.u64(FIGURES_FINGERPRINT)?;
         for doc in segment.doc_ids_alive() {
             let number = |column: &Column<u64>| column.first(doc).unwrap_or(0);
             let id = u128::from(number(&high)) << 64 | u128::from(number(&low));

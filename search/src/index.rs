@@ -209,13 +209,15 @@ impl Index {
 fn find(fields: &Fields, view: &View, query: &Query, limit: usize, after: Option<Cursor>, effort: Effort) -> tantivy::Result<Hits> {
     let now_us = after.map_or(query.now_us, |cursor| cursor.now_us);
     let ranking = Ranking::at(now_us);
-    let (mut best, mut counting) = (TopHits::new(limit + 1, after), FacetCounter::new(&query.facets));
+    let mut best = TopHits::new(limit + 1, after);
+    let mut counting = FacetCounter::new(&query.facets);
     if let Some(parts) = required_parts(&query.text).filter(|_| !filters::matches_nothing(query)) {
         let lookup = Lookup { fields, searcher: &view.searcher, loose: effort == Effort::TypingErrors, now_us };
         let respelled = spellings(&query.text).nth(1).and_then(|text| required_parts(&text)).unwrap_or_default();
         // Quoted words must always match.
         let can_miss = |part: &Part| effort == Effort::FewerWords && matches!(part, Part::Word { .. });
-        let (mut some, mut needed) = (Vec::new(), Vec::new());
+        let mut some = Vec::new();
+        let mut needed = Vec::new();
         for (part, segments_postings) in parts.iter().zip(lookup.parts(&parts, &respelled)?) {
             if can_miss(part) { some.push(segments_postings) } else { needed.push(segments_postings) }
         }

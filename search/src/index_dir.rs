@@ -25,7 +25,8 @@ impl Generation {
 
     fn read(path: PathBuf) -> Option<Self> {
         let (version, number) = path.file_name()?.to_str()?.strip_prefix('v')?.split_once('-')?;
-        let (version, number) = (version.parse().ok()?, number.parse().ok()?);
+        let version = version.parse().ok()?;
+        let number = number.parse().ok()?;
         (version <= VERSION).then_some(Self { version, number, path })
     }
 }

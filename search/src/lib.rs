@@ -168,7 +168,10 @@ impl FromStr for Cursor {
         }
         let mut parts = text.split('.');
         let mut part = || parts.next().and_then(|part| u128::from_str_radix(part, 16).ok()).ok_or(InvalidCursor);
-        let (score, id, now_us, effort) = (part()?, part()?, part()?, part()?);
+        let score = part()?;
+        let id = part()?;
+        let now_us = part()?;
+        let effort = part()?;
         let short = |number: u128| u64::try_from(number).map_err(|_| InvalidCursor);
         let efforts = [Effort::AllWords, Effort::TypingErrors, Effort::FewerWords];
         let effort = efforts.into_iter().find(|known| *known as u128 == effort).ok_or(InvalidCursor)?;

@@ -75,7 +75,8 @@ impl Matches {
 
     /// The weight of each match for a part of the query plus 1; 0 for those that do not have the part.
     pub fn look_up(&mut self, part_postings: &PartPostings, max_doc: usize) -> io::Result<Vec<Weight>> {
-        let (seeking, marking) = (LOOK_UP * self.docs.len() * part_postings.sources.len(), READ * part_postings.len() + max_doc);
+        let seeking = LOOK_UP * self.docs.len() * part_postings.sources.len();
+        let marking = READ * part_postings.len() + max_doc;
         if marking < seeking {
             self.mark(part_postings, max_doc)?;
             return Ok(self.docs.iter().map(|doc| self.marks[*doc as usize]).collect());
@@ -119,7 +120,8 @@ impl Matches {
     pub fn retain(&mut self, mut fits: impl FnMut(DocId) -> bool) {
         let mut kept = 0;
         for at in 0..self.docs.len() {
-            (self.docs[kept], self.weights[kept]) = (self.docs[at], self.weights[at]);
+            self.docs[kept] = self.docs[at];
+            self.weights[kept] = self.weights[at];
             kept += usize::from(fits(self.docs[at]));
         }
         self.docs.truncate(kept);

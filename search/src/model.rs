@@ -48,7 +48,8 @@ fn event(number: u64) -> EventDoc {
 
 /// The words of an event with their grades, and its pairs of consecutive words.
 fn indexed(event: &EventDoc) -> (BTreeMap<String, Grade>, Vec<String>) {
-    let (mut words, mut pairs) = (BTreeMap::new(), Vec::new());
+    let mut words = BTreeMap::new();
+    let mut pairs = Vec::new();
     let texts = [
         (&event.name, Grade::Name),
         (&event.venue, Grade::Place),

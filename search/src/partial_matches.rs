@@ -75,7 +75,8 @@ mod tests {
         assert_eq!(find("coldplay concert", Some("Berlin")).len(), 9, "filters hold");
         assert_eq!(find("xylophone zzyzx", None), []);
         let query = Query { text: "concert voucher".to_owned(), ..Query::default() };
-        let (mut found, mut after) = (0, None);
+        let mut found = 0;
+        let mut after = None;
         loop {
             let page = index.search(&query, 20, after).unwrap();
             found += page.hits.len();
@@ -91,7 +92,8 @@ mod tests {
         let dir = TempDir::new().unwrap();
         let index = Index::open(dir.path()).unwrap();
         // At 20:00 in Los Angeles on day 9 it is 3:00 of day 10 in UTC.
-        let (local, utc) = (9 * DAY + DAY / 24 * 20, 10 * DAY + DAY / 24 * 3);
+        let local = 9 * DAY + DAY / 24 * 20;
+        let utc = 10 * DAY + DAY / 24 * 3;
         let event = EventDoc { id: 1, starts_at_us: utc, starts_local_us: local, over_at_us: utc + DAY, ..EventDoc::default() };
         index.apply(vec![event], Vec::new(), 1).unwrap();
         let count = |query: Query| index.search(&query, 9, None).unwrap().hits.len();

@@ -262,7 +262,8 @@ impl Lookup<'_> {
     /// Adds the events on these days, in the local time of each event.
     fn add_days(&self, segments_postings: &mut SegmentPostings, days: Days) -> tantivy::Result<()> {
         for (part_postings, segment) in segments_postings.iter_mut().zip(self.searcher.segment_readers()) {
-            let (utc, local) = (segment.fast_fields().u64(STARTS_AT)?, segment.fast_fields().u64(STARTS_LOCAL)?);
+            let utc = segment.fast_fields().u64(STARTS_AT)?;
+            let local = segment.fast_fields().u64(STARTS_LOCAL)?;
             let fits = |doc: &DocId| match (utc.first(*doc), local.first(*doc)) {
                 (Some(utc), Some(local)) => days.contains(local, self.now_us.saturating_add(local).saturating_sub(utc)),
                 _ => false,

@@ -53,7 +53,8 @@ pub(crate) fn whole_name(parts: &[Part]) -> String {
 /// Splits a text into at most [`QUERY_WORDS_MAX`] words. `None` if one of them is too long to be indexed.
 fn parts(text: &str) -> Option<Vec<Part>> {
     let pieces: Vec<&str> = text[..used_bytes(text)].split(['"', '\u{201C}', '\u{201D}', '\u{201E}']).collect();
-    let (mut parts, mut room) = (Vec::new(), QUERY_WORDS_MAX);
+    let mut parts = Vec::new();
+    let mut room = QUERY_WORDS_MAX;
     for (position, piece) in pieces.iter().enumerate() {
         let mut words = text::words(piece)?;
         words.truncate(room);

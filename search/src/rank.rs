@@ -36,7 +36,8 @@ pub(crate) type Factor = f32;
 /// The fields of an event that ranking needs, packed into one number, so that each hit costs one read: the start in seconds, the step
 /// of the popularity, and the availability.
 pub(crate) fn packed(event: &EventDoc) -> u64 {
-    let (starts_at_s, popularity) = (event.starts_at_us / SECOND_US, u64::from(popularity_step(event.popularity)));
+    let starts_at_s = event.starts_at_us / SECOND_US;
+    let popularity = u64::from(popularity_step(event.popularity));
     starts_at_s << 16 | popularity << 8 | event.availability as u64
 }
 
@@ -53,7 +54,9 @@ impl Ranking {
 
     /// The factor of an event: popularity x soonness x availability.
     pub fn factor(self, packed: u64) -> Factor {
-        let (starts_at_s, popularity, availability) = (packed >> 16, packed >> 8 & 0xFF, packed & 0xFF);
+        let starts_at_s = packed >> 16;
+        let popularity = packed >> 8 & 0xFF;
+        let availability = packed & 0xFF;
         let popularity = 1.0 + popularity as f64 * POPULARITY_STEP;
         let soonness = match starts_at_s.checked_sub(self.minute * MINUTE_S) {
             Some(ahead) => 1.0 + 1.0 / (1.0 + ahead as f64 / (DAY_S * SOON_DAYS)),
@@ -86,7 +89,8 @@ impl TopHits {
     /// Adds the hits of a segment.
     pub fn add_hits(&mut self, matches: &Matches, factors: &[Factor], segment: &SegmentReader) -> tantivy::Result<()> {
         let columns = segment.fast_fields();
-        let (id_high, id_low) = (columns.u64(ID_HIGH)?, columns.u64(ID_LOW)?);
+        let id_high = columns.u64(ID_HIGH)?;
+        let id_low = columns.u64(ID_LOW)?;
         let mut least = self.score_min();
         for (&doc, &weight) in matches.docs.iter().zip(&matches.weights) {
             let score = score(weight, factors[doc as usize]);

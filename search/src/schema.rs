@@ -171,7 +171,8 @@ impl Fields {
 
     /// The document for an event.
     pub fn document(&self, event: &EventDoc) -> TantivyDocument {
-        let (mut document, country) = (TantivyDocument::new(), country::words(&event.country));
+        let mut document = TantivyDocument::new();
+        let country = country::words(&event.country);
         document.add_bytes(self.id, &event.id.to_be_bytes());
         let single = [
             (self.name, Grade::Name, &event.name),

@@ -36,12 +36,17 @@ impl SeriesHits {
         now_us: u64,
     ) -> tantivy::Result<Vec<(DocId, u64)>> {
         let column = |name: &str| segment.fast_fields().u64(name);
-        let (keys, mut dates) = (column(SERIES)?, Vec::new());
+        let keys = column(SERIES)?;
+        let mut dates = Vec::new();
         if keys.max_value() == 0 {
             return Ok(dates);
         }
-        let (over_at, availability, on_sale) = (column(OVER_AT)?, column(AVAILABILITY)?, column(ON_SALE)?);
-        let (starts_at, id_high, id_low) = (column(STARTS_AT)?, column(ID_HIGH)?, column(ID_LOW)?);
+        let over_at = column(OVER_AT)?;
+        let availability = column(AVAILABILITY)?;
+        let on_sale = column(ON_SALE)?;
+        let starts_at = column(STARTS_AT)?;
+        let id_high = column(ID_HIGH)?;
+        let id_low = column(ID_LOW)?;
         for (&doc, &weight) in matches.docs.iter().zip(&matches.weights) {
             let Some(series) = keys.first(doc).filter(|series| *series != 0) else { continue };
             let number = |column: &Column<u64>| column.first(doc).unwrap_or(0);

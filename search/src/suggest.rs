@@ -94,10 +94,12 @@ fn matches(own: &[String], words: &[String], typo: bool) -> bool {
 
 /// Whether a word starts with the typed text, apart from one letter that is missing, extra or wrong, or two that are swapped.
 fn begins_nearly(word: &str, typed: &str) -> bool {
-    let (word, typed): (Vec<char>, Vec<char>) = (word.chars().collect(), typed.chars().collect());
+    let word: Vec<char> = word.chars().collect();
+    let typed: Vec<char> = typed.chars().collect();
     let same = word.iter().zip(&typed).take_while(|(one, other)| one == other).count();
     let rest = |letters: &[char], from: usize| letters.get(from..).unwrap_or_default().to_vec();
-    let (word, typed) = (rest(&word, same), rest(&typed, same));
+    let word = rest(&word, same);
+    let typed = rest(&typed, same);
     let swapped = word.len() > 1 && typed.len() > 1 && word[0] == typed[1] && word[1] == typed[0];
     typed.is_empty()
         || word.starts_with(&rest(&typed, 1))

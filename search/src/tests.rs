@@ -167,7 +167,8 @@ fn pages_join_without_gap_or_repetition() {
     for text in ["", "football", "world cup mexico"] {
         let whole = index.search(&query(text), 200, None).unwrap();
         assert_eq!(whole.next, None);
-        let (mut joined, mut after) = (Vec::new(), None);
+        let mut joined = Vec::new();
+        let mut after = None;
         loop {
             // A later clock must not reorder the pages of one search.
             let later = Query { now_us: NOW + joined.len() as u64 * HOUR, ..query(text) };

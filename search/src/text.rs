@@ -32,7 +32,8 @@ pub(crate) fn is_filler(word: &str) -> bool {
 /// without spaces becomes overlapping pairs of characters, because finding its words would need a dictionary for each language.
 pub(crate) fn clean(text: &str) -> String {
     let plain = crate::names::plain(text);
-    let (mut cleaned, mut run) = (String::with_capacity(text.len()), Vec::new());
+    let mut cleaned = String::with_capacity(text.len());
+    let mut run = Vec::new();
     let mut letters = plain.chars().peekable();
     while let Some(letter) = letters.next() {
         if is_unspaced(letter) {

@@ -77,7 +77,8 @@ async fn run_scenarios(script: &str) -> Option<String> {
         .env("TIMEOUT_MS", "120000")
         .output()
         .expect("npm runs");
-    let (out, err) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+    let out = String::from_utf8_lossy(&output.stdout);
+    let err = String::from_utf8_lossy(&output.stderr);
     assert!(output.status.success(), "{out}\n{err}");
     println!("{out}");
     Some(out.into_owned())

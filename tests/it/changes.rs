@@ -73,7 +73,8 @@ async fn buy(client: &Client, urls: &[String], event: &str, seats: std::ops::Ran
 #[ignore = "campaign"]
 async fn a_killed_leader_leaves_no_gap_and_no_difference() {
     let cluster = own_cluster();
-    let (staff, other) = (cluster.client(1, Role::Coordinator), cluster.client(1, Role::Coordinator));
+    let staff = cluster.client(1, Role::Coordinator);
+    let other = cluster.client(1, Role::Coordinator);
     let event = shop::put_on_sale(&staff, &Terms::free(40)).await;
     let foreign = shop::put_on_sale(&other, &Terms::free(40)).await;
     let group = cluster.group_of_event(&event);
@@ -149,13 +150,15 @@ async fn expired_changes_are_reported_and_a_restart_keeps_the_others() {
     })
     .expect("the cluster starts");
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(1000)).await;
-    let (operator, somebody) = (cluster.client(1, Role::Operator), cluster.client(1, Role::Customer));
+    let operator = cluster.client(1, Role::Operator);
+    let somebody = cluster.client(1, Role::Customer);
     let group = cluster.group_of_event(&event);
     let first = shop::eventually("the first change is told", TIMEOUT, async || {
         read_all(&operator, &format!("group={group}")).await.first().map(|line| parse(line)["id"].as_str().expect("an id").to_owned())
     })
     .await;
-    let (mut seat, mut order) = (0, String::new());
+    let mut seat = 0;
+    let mut order = String::new();
     let gone = shop::eventually("the first change is gone", TIMEOUT, async || {
         order = shop::id(&shop::buy(&somebody, &event, seat).await);
         seat += 1;
@@ -184,8 +187,10 @@ async fn expired_changes_are_reported_and_a_restart_keeps_the_others() {
 
 #[tokio::test]
 async fn coordinators_see_the_changes_of_all_events() {
-    let (staff, other) = (coordinator(), coordinator());
-    let (mine, theirs) = (shop::put_on_sale(&staff, &Terms::free(5)).await, shop::put_on_sale(&other, &Terms::free(5)).await);
+    let staff = coordinator();
+    let other = coordinator();
+    let mine = shop::put_on_sale(&staff, &Terms::free(5)).await;
+    let theirs = shop::put_on_sale(&other, &Terms::free(5)).await;
     let somebody = buyer(2);
     shop::buy(&somebody, &mine, 1).await;
     shop::buy(&somebody, &theirs, 1).await;
@@ -243,7 +248,8 @@ async fn server_sent_events_resume_where_they_were() {
 
 #[tokio::test]
 async fn a_webhook_is_its_owners_and_can_be_tried_and_replayed() {
-    let (staff, other) = (coordinator(), coordinator());
+    let staff = coordinator();
+    let other = coordinator();
     let event = shop::put_on_sale(&staff, &Terms::free(5)).await;
     let receiver = Receiver::start(200).await.expect("a receiver");
     for (bad, pointer) in [("ftp://127.0.0.1/in", "/url"), ("https://user:word@shop.example/", "/url")] {
@@ -286,7 +292,8 @@ async fn a_webhook_is_its_owners_and_can_be_tried_and_replayed() {
     shop::eventually("it is delivered again", TIMEOUT, async || (times() > before).then_some(())).await;
     receiver.set_status(500);
     shop::buy(&buyer(1), &event, 2).await;
-    let (operator, failing) = (cluster().client(2, Role::Operator), format!("webhook_failing_seconds{{webhook=\"{}\"}}", shop::id(&made)));
+    let operator = cluster().client(2, Role::Operator);
+    let failing = format!("webhook_failing_seconds{{webhook=\"{}\"}}", shop::id(&made));
     shop::eventually("operators see failures", TIMEOUT, async || operator.get("/metrics").await.text.contains(&failing).then_some(()))
         .await;
     let off = staff.patch(&path, &json!({"active": false})).await.expect(200);

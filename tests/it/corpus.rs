@@ -47,11 +47,13 @@ async fn read(client: &Client, path: &str) -> Value {
 /// Sells tickets for a past and a distant event. Writes the node's files and its responses to `corpus`.
 async fn freeze(corpus: &Path) {
     let folder = tempfile::tempdir_in(binary::scratch()).expect("a folder");
-    let (dir, key) = (folder.path().join("backups"), folder.path().join("backup-key"));
+    let dir = folder.path().join("backups");
+    let key = folder.path().join("backup-key");
     fs::create_dir(&dir).and_then(|()| fs::write(&key, "5a".repeat(32))).expect("they are new");
     let backup = Backup { dir: Some(dir), key_file: Some(key), ship_interval_s: 1, ..Backup::default() };
     let cluster = Cluster::start(Options { backup, ..options(folder.path()) }).expect("the node starts");
-    let (visitor, (staff, organiser)) = (cluster.anonymous_client(1), people::organiser(&cluster, 1).await);
+    let visitor = cluster.anonymous_client(1);
+    let (staff, organiser) = people::organiser(&cluster, 1).await;
     let ada = people::register(&visitor, "ada").await;
     let buyer = as_person(&visitor, &log_in(&visitor, &ada.email, PASSWORD).await.expect(201));
     let more = json!({"starts_at": "2099-05-01T19:30:00Z", "refunds": {"who": "buyer"}});
@@ -64,7 +66,8 @@ async fn freeze(corpus: &Path) {
 
     // The backup made every group take a snapshot. The rest is only in the log, and in the rounds of the backup.
     orders.push(shop::buy(&buyer, &event, 2).await);
-    let (mut scans, ticket) = (Vec::new(), |order: &Value| format!("/user/ticket/{}", text(&order["tickets"][0])));
+    let mut scans = Vec::new();
+    let ticket = |order: &Value| format!("/user/ticket/{}", text(&order["tickets"][0]));
     for (order, status, reason) in [(0, 200, None), (1, 409, Some("void")), (3, 200, None)] {
         scans.push(json!({"code": read(&buyer, &ticket(&orders[order])).await["code"], "status": status, "reason": reason}));
     }
@@ -135,8 +138,10 @@ async fn check(corpus: &Path, from_backup: bool) {
     } else {
         cluster.spawn(1).and_then(|()| cluster.wait_ready()).expect("the node opens the data directory");
     }
-    let (visitor, event) = (cluster.anonymous_client(1), text(&frozen["event"]));
-    let (buyer, staff) = (check_responses(&visitor, &frozen, "buyer").await, check_responses(&visitor, &frozen, "staff").await);
+    let visitor = cluster.anonymous_client(1);
+    let event = text(&frozen["event"]);
+    let buyer = check_responses(&visitor, &frozen, "buyer").await;
+    let staff = check_responses(&visitor, &frozen, "staff").await;
     let _ = shop::hold(&visitor.with_token(text(&frozen["api_key"])), event, &[0]).await.expect(409);
     shop::buy(&buyer, event, 1).await;
     move_start(&staff, event, SOON).await;

@@ -44,14 +44,16 @@ fn crc(input: &[u8]) -> u64 {
 
 #[test]
 fn every_decoder_handles_mutated_inputs() {
-    let (mut faults, (times, seed)) = (Vec::new(), effort());
+    let mut faults = Vec::new();
+    let (times, seed) = effort();
     let seeds = seeds().expect("seeds can be generated");
     for target in &TARGETS {
         for input in regressions(target.name).expect("the files can be read") {
             faults.extend(call(target, &input).err().map(|what| keep(target, &input, &what)));
         }
         let mut mutator = Mutator::new(crc(target.name.as_bytes()).wrapping_add(seed));
-        let (begun, inputs) = (std::time::Instant::now(), target.inputs.saturating_mul(times));
+        let begun = std::time::Instant::now();
+        let inputs = target.inputs.saturating_mul(times);
         let mut accepted = 0;
         for number in 0..inputs.saturating_add(8) {
             // Mutations rarely produce the shortest inputs.

@@ -106,7 +106,8 @@ async fn assert_archive_survives(faults: &[Fault]) {
     let _permit = permit(Load::Heavy);
     for factor in [1, 3] {
         let (_folder, plan) = plan(Workload::Sale, &[&[Fault::ArchiveNow], faults].concat(), None);
-        let (fault_lasts, time) = (Duration::from_millis(1500), Duration::from_secs(4 + 4 * faults.len() as u64));
+        let fault_lasts = Duration::from_millis(1500);
+        let time = Duration::from_secs(4 + 4 * faults.len() as u64);
         let plan = Plan { time: time * factor, fault_lasts, fault_pause: plan.fault_pause * factor, ..plan };
         let outcome = run(&plan).await.expect("the run comes to its end");
         let had_effect = outcome.verdict.unknown.is_empty() && !outcome.void.iter().any(|why| why.contains("no visible effect"));

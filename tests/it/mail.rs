@@ -33,7 +33,8 @@ fn says(message: &str, words: &[&str]) {
 
 #[tokio::test]
 async fn buyers_get_e_mails_about_orders_dates_cancellations_and_refunds() {
-    let (cluster, staff) = (cluster(), coordinator());
+    let cluster = cluster();
+    let staff = coordinator();
     let (ada, email) = account(cluster, 1).await;
     let event = shop::put_on_sale(&staff, &Terms { name: "Tosca".into(), ..Terms::free(4).priced(2550) }).await;
     let order = shop::buy(&ada, &event, 1).await;
@@ -62,7 +63,9 @@ async fn buyers_get_e_mails_about_orders_dates_cancellations_and_refunds() {
 
 #[tokio::test]
 async fn buyers_at_the_box_office_get_e_mails_that_name_no_card() {
-    let (cluster, staff, email) = (cluster(), coordinator(), new_email("ada"));
+    let cluster = cluster();
+    let staff = coordinator();
+    let email = new_email("ada");
     let more = json!({"tax_ppm": 190_000, "organiser": {"name": "The Opera", "email": "help@example.org"}});
     let event = shop::put_on_sale(&staff, &Terms { name: "Elektra".into(), more, ..Terms::free(4).priced(1190) }).await;
     let held = staff.post(&format!("/event/{event}/hold"), &json!({"seats": [0], "in_person": true})).await.expect(201);
@@ -88,7 +91,10 @@ async fn buyers_at_the_box_office_get_e_mails_that_name_no_card() {
 
 #[tokio::test]
 async fn an_announcement_is_mailed_once_to_each_address_and_does_not_explain_a_cancellation() {
-    let (cluster, staff, email, late) = (cluster(), coordinator(), new_email("gus"), new_email("lea"));
+    let cluster = cluster();
+    let staff = coordinator();
+    let email = new_email("gus");
+    let late = new_email("lea");
     let event = shop::put_on_sale(&staff, &Terms::free(4)).await;
     let buy = async |email: &str, seat| shop::buy(&people::guest(&cluster.anonymous_client(1), email).await, &event, seat).await;
     buy(&email, 0).await;
@@ -107,7 +113,8 @@ async fn an_announcement_is_mailed_once_to_each_address_and_does_not_explain_a_c
 
 #[tokio::test]
 async fn buyers_get_an_e_mail_when_a_refund_fails() {
-    let (cluster, staff) = (cluster(), coordinator());
+    let cluster = cluster();
+    let staff = coordinator();
     let (ada, email) = account(cluster, 3).await;
     let event = shop::put_on_sale(&staff, &Terms { name: "Fidelio".into(), ..Terms::free(4).priced(2000) }).await;
     let held = shop::hold(&ada, &event, &[0, 1]).await.expect(201);
@@ -129,7 +136,8 @@ async fn buyers_get_an_e_mail_when_a_refund_fails() {
 
 #[tokio::test]
 async fn buyers_get_an_e_mail_about_a_new_name_or_venue() {
-    let (cluster, staff) = (cluster(), coordinator());
+    let cluster = cluster();
+    let staff = coordinator();
     let (ada, email) = account(cluster, 2).await;
     let event = shop::put_on_sale(&staff, &Terms { name: "Norma".into(), ..Terms::free(4) }).await;
     shop::buy(&ada, &event, 0).await;
@@ -163,7 +171,8 @@ async fn a_link_overtakes_a_backlog_which_survives_a_crash_and_a_server_with_fiv
     let cluster = Cluster::start(Options { smtp: Some(server.url()), ..Options::default() }).expect("the cluster starts");
     let staff = cluster.client(1, Role::Coordinator);
     let event = shop::put_on_sale(&staff, &Terms { more: json!({"per_user_limit": 0}), ..Terms::free(120) }).await;
-    let ((ada, _), (_, forgetful)) = (account(&cluster, 1).await, account(&cluster, 1).await);
+    let (ada, _) = account(&cluster, 1).await;
+    let (_, forgetful) = account(&cluster, 1).await;
     for first in (0..120).step_by(10) {
         futures::future::join_all((first..first + 10).map(|seat| shop::buy(&ada, &event, seat))).await;
     }
@@ -195,9 +204,10 @@ async fn zbar_reads_the_mailed_codes() {
     if !has_program("zbarimg") || !has_program("pdftoppm") {
         return skip("zbarimg", "install zbar-tools and poppler-utils");
     }
-    let (email, folder) = (new_email("gus"), tempfile::tempdir().expect("a folder"));
-    let (name, more) =
-        ("Sonata in E\u{266d}, H\u{e0} N\u{1ed9}i", json!({"organiser": {"name": "The Opera", "email": "help@example.org"}}));
+    let email = new_email("gus");
+    let folder = tempfile::tempdir().expect("a folder");
+    let name = "Sonata in E\u{266d}, H\u{e0} N\u{1ed9}i";
+    let more = json!({"organiser": {"name": "The Opera", "email": "help@example.org"}});
     let event = shop::put_on_sale(&coordinator(), &Terms { name: name.into(), more, ..Terms::free(2) }).await;
     let guest = people::guest(&cluster().anonymous_client(1), &email).await;
     let _ = shop::pay(&guest, &event, &shop::id(&shop::hold(&guest, &event, &[0, 1]).await.expect(201))).await.expect(200);
@@ -254,7 +264,9 @@ async fn no_e_mail_about_offers_and_accounts_is_lost() {
     let options = Options { nodes: 1, smtp: Some(server.url()), ..Options::default() };
     let cluster = Cluster::start(options).expect("the node starts");
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms { name: "Jenufa".into(), ..Terms::free(2) }).await;
-    let (ada, bob, friend) = (account(&cluster, 1).await, account(&cluster, 1).await, new_email("cat"));
+    let ada = account(&cluster, 1).await;
+    let bob = account(&cluster, 1).await;
+    let friend = new_email("cat");
     let order = shop::buy(&ada.0, &event, 0).await;
     let ticket = order["tickets"][0].as_str().expect("a ticket");
     let _ = ada.0.post(&format!("/user/ticket/{ticket}/transfer"), &json!({"to": friend})).await.expect(201);
@@ -287,7 +299,8 @@ async fn both_sides_get_an_e_mail_when_an_offer_expires() {
     }
     let cluster = Cluster::start(Options { nodes: 1, clocks: vec!["+0".into()], ..Options::default() }).expect("the node starts");
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms { name: "Salome".into(), ..Terms::free(2) }).await;
-    let ((ada, email), friend) = (account(&cluster, 1).await, new_email("cat"));
+    let (ada, email) = account(&cluster, 1).await;
+    let friend = new_email("cat");
     let order = shop::buy(&ada, &event, 0).await;
     let ticket = order["tickets"][0].as_str().expect("a ticket");
     let _ = ada.post(&format!("/user/ticket/{ticket}/transfer"), &json!({"to": friend})).await.expect(201);
@@ -324,7 +337,9 @@ async fn a_link_that_the_mail_server_refused_is_mailed_later() {
 
 #[tokio::test]
 async fn a_second_new_date_is_mailed_without_a_long_delay() {
-    let (staff, visitor, email) = (coordinator(), cluster().anonymous_client(2), new_email("gus"));
+    let staff = coordinator();
+    let visitor = cluster().anonymous_client(2);
+    let email = new_email("gus");
     let event = shop::put_on_sale(&staff, &Terms::free(1)).await;
     shop::buy(&as_person(&visitor, &visitor.post("/user/guest", &json!({"email": email})).await.expect(201)), &event, 0).await;
     cluster().email_with(&email, "1 May 2031").await.expect("the tickets");

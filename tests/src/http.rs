@@ -129,7 +129,8 @@ impl Client {
     /// Sends a request once.
     pub async fn send_once(&self, request: reqwest::RequestBuilder) -> reqwest::Result<Reply> {
         let response = request.send().await?;
-        let (status, headers) = (response.status().as_u16(), response.headers().clone());
+        let status = response.status().as_u16();
+        let headers = response.headers().clone();
         let text = response.text().await?;
         Ok(Reply { status, headers, body: serde_json::from_str(&text).unwrap_or(Value::Null), text })
     }
@@ -137,7 +138,8 @@ impl Client {
     /// Sends a request to a running node, and repeats it while the outcome is undecided. Also retries once when there is no response,
     /// because the connection may belong to a process that has restarted since.
     pub async fn send(&self, request: reqwest::RequestBuilder) -> reqwest::Result<Reply> {
-        let (since, mut is_lost) = (Instant::now(), false);
+        let since = Instant::now();
+        let mut is_lost = false;
         loop {
             let Some(copy) = request.try_clone() else { return self.send_once(request).await };
             match self.send_once(copy).await {

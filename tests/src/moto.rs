@@ -24,9 +24,11 @@ impl Moto {
             skip("moto", "pip install 'moto[s3]' flask flask-cors");
             return None;
         }
-        let (log, key_file) = (place.join("moto.log"), place.join("key"));
+        let log = place.join("moto.log");
+        let key_file = place.join("key");
         fs::write(&key_file, "drill\n").expect("it is written");
-        let (mut command, output) = (Command::new("moto_server"), File::create(&log).expect("it is new"));
+        let mut command = Command::new("moto_server");
+        let output = File::create(&log).expect("it is new");
         command.args(["--host", "127.0.0.1", "--port", "0"]).stdout(output.try_clone().expect("a second handle")).stderr(output);
         let mut moto = Self { child: process::spawn(command).expect("moto starts"), url: String::new(), key_file };
         let url = async || Some(fs::read_to_string(&log).ok()?.split_once("Running on ")?.1.split_once('\n')?.0.to_owned());
@@ -37,7 +39,9 @@ impl Moto {
     pub async fn create_bucket(&self, name: &str) -> Bucket {
         let created = Client::at(&self.url).request("PUT", &format!("/{name}")).send().await.expect("a response");
         assert!(created.status().is_success(), "{created:?}");
-        let (endpoint, access_key_file, secret_key_file) = (Some(self.url.clone()), self.key_file.clone(), self.key_file.clone());
+        let endpoint = Some(self.url.clone());
+        let access_key_file = self.key_file.clone();
+        let secret_key_file = self.key_file.clone();
         Bucket { bucket: name.into(), region: "us-east-1".into(), endpoint, access_key_file, secret_key_file }
     }
 }

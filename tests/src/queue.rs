@@ -45,7 +45,8 @@ impl Queue {
     /// # Panics
     /// When a response is not as documented.
     pub async fn with_terms(staff: &Client, event: String, mut terms: Value) -> Self {
-        (terms["rate_max"], terms["spread_s"]) = (json!(50), json!(0));
+        terms["rate_max"] = json!(50);
+        terms["spread_s"] = json!(0);
         if terms["identities"].is_null() {
             terms["identities"] = json!(["mail", "partner"]);
         }

@@ -252,7 +252,8 @@ pub async fn eventually<T>(what: &str, timeout: Duration, mut ask: impl AsyncFnM
 
 /// The events of the console's list that fit.
 pub async fn managed_events(staff: &Client, fits: impl Fn(&Value) -> bool) -> Vec<Value> {
-    let (mut found, mut cursor) = (Vec::new(), String::new());
+    let mut found = Vec::new();
+    let mut cursor = String::new();
     loop {
         let page = staff.get(&format!("/user/event?when=upcoming&limit=100{cursor}")).await.expect(200);
         found.extend(page["data"].as_array().into_iter().flatten().filter(|event| fits(event)).cloned());

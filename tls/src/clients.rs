@@ -55,7 +55,8 @@ impl Clients {
 }
 
 fn make(files: &KeyFiles) -> Result<Loaded, TlsError> {
-    let (chain, key) = (read_certificates(&files.certificate)?, read_key(&files.key)?);
+    let chain = read_certificates(&files.certificate)?;
+    let key = read_key(&files.key)?;
     let own = Certificate::read(&chain[0])?;
     let unfit = |error: rustls::Error| TlsError::Unfit(format!("{}: {}", files.certificate.display(), explain(&error)));
     let builder = ServerConfig::builder_with_provider(provider()).with_protocol_versions(&[&TLS13]).map_err(unfit)?;

@@ -80,7 +80,8 @@ impl Folder {
         fs::create_dir_all(&self.dir).map_err(|error| TlsError::Write { path: self.dir.clone(), error })?;
         let key = KeyPair::generate().map_err(creation_error)?;
         let mut params = self.ca_params();
-        (params.not_before, params.not_after) = (moment(validity.from_s)?, moment(validity.until_s)?);
+        params.not_before = moment(validity.from_s)?;
+        params.not_after = moment(validity.until_s)?;
         let certificate = params.self_signed(&key).map_err(creation_error)?;
         write(&self.ca(), &certificate.pem(), &key.serialize_pem(), existing)
     }
@@ -105,7 +106,8 @@ impl Folder {
         params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
         params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
         params.use_authority_key_identifier_extension = true;
-        (params.not_before, params.not_after) = (moment(validity.from_s)?, moment(until_s)?);
+        params.not_before = moment(validity.from_s)?;
+        params.not_after = moment(until_s)?;
         let certificate = params.signed_by(&key, &issuer).map_err(creation_error)?;
         // Verified before anything is written, because the folder may have the CA of another cluster.
         crate::peers::verify(certificate.der().clone(), &own, names.first().map_or("", String::as_str))?;

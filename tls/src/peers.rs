@@ -141,8 +141,10 @@ impl fmt::Debug for Peers {
 }
 
 fn make(files: &PeerFiles, name: &str) -> Result<Loaded, TlsError> {
-    let (chain, key) = (read_certificates(&files.own.certificate)?, read_key(&files.own.key)?);
-    let (file, ca) = (files.own.certificate.display(), files.ca.display());
+    let chain = read_certificates(&files.own.certificate)?;
+    let key = read_key(&files.own.key)?;
+    let file = files.own.certificate.display();
+    let ca = files.ca.display();
     let own = Certificate::read(&chain[0])?;
     if !own.has_name(name) {
         return Err(TlsError::Unfit(format!("{file} is not a certificate for {name}, but for {}", own.names.join(", "))));

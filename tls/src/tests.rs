@@ -63,7 +63,8 @@ async fn nodes_of_one_ca_accept_each_other() {
     let dir = tempfile::tempdir().unwrap();
     let folder = folder(dir.path());
     let open = |node| Peers::open(folder.node(node), &name(node)).unwrap();
-    let (one, two) = (open(1), open(2));
+    let one = open(1);
+    let two = open(2);
     let (shown, connected) = meet(&one, &two, &name(1)).await;
     let shown = shown.unwrap();
     connected.unwrap();
@@ -77,7 +78,8 @@ async fn nodes_of_one_ca_accept_each_other() {
 
 #[tokio::test]
 async fn foreign_and_expired_certificates_are_refused() {
-    let (dir, other) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let dir = tempfile::tempdir().unwrap();
+    let other = tempfile::tempdir().unwrap();
     let folder = folder(dir.path());
     let one = Peers::open(folder.node(1), &name(1)).unwrap();
     let stranger = Folder::at(other.path(), "test");
@@ -149,7 +151,8 @@ fn files_are_replaced_only_on_request() {
 async fn changed_files_are_reloaded_unless_they_are_invalid() {
     let dir = tempfile::tempdir().unwrap();
     let folder = folder(dir.path());
-    let (one, two) = (Peers::open(folder.node(1), &name(1)).unwrap(), Peers::open(folder.node(2), &name(2)).unwrap());
+    let one = Peers::open(folder.node(1), &name(1)).unwrap();
+    let two = Peers::open(folder.node(2), &name(2)).unwrap();
     let first = one.certificate();
     let mut renewals = one.renewals();
     fs::write(folder.node(1).own.certificate, "half a fi").unwrap();

@@ -53,7 +53,8 @@ impl Denials {
         }
         let seen = inner.kinds.entry(kind).or_insert(DenialCount { noted: None, times: 0 });
         seen.times = seen.times.saturating_add(1);
-        let (times, is_due) = (seen.times, seen.noted.is_none_or(|noted| now.duration_since(noted) >= RECORD_INTERVAL));
+        let times = seen.times;
+        let is_due = seen.noted.is_none_or(|noted| now.duration_since(noted) >= RECORD_INTERVAL);
         if !is_due || !inner.take_record(now) {
             return None;
         }
@@ -80,7 +81,8 @@ mod tests {
 
     #[test]
     fn the_first_is_recorded_and_the_next_are_counted() {
-        let (denials, now) = (Denials::default(), Instant::now());
+        let denials = Denials::default();
+        let now = Instant::now();
         assert_eq!(denials.add(UserId(1), ONE, now), Some(1));
         assert!((0..50).all(|_| denials.add(UserId(1), ONE, now).is_none()));
         assert_eq!(denials.add(UserId(1), OTHER, now), Some(1), "another route");
@@ -90,7 +92,8 @@ mod tests {
 
     #[test]
     fn a_flood_is_bounded() {
-        let (denials, now) = (Denials::default(), Instant::now());
+        let denials = Denials::default();
+        let now = Instant::now();
         let noted = |at: Instant| (0..10_000_u128).filter(|&user| denials.add(UserId(user), ONE, at).is_some()).count();
         assert_eq!(noted(now), PER_MINUTE as usize);
         assert_eq!(noted(now + Duration::from_secs(59)), 0);

@@ -132,7 +132,8 @@ impl Tokens {
 
     /// Like [`Tokens::issue`], for the device of a steward: the token can do nothing but scan.
     pub fn issue_for_scans(&self, user: UserId, ttl: Duration, now_us: u64) -> Result<String, KeyError> {
-        let (caller, scopes) = (Caller { user, role: Role::Gate }, Some(Scopes::from_iter([Scope::Scan])));
+        let caller = Caller { user, role: Role::Gate };
+        let scopes = Some(Scopes::from_iter([Scope::Scan]));
         self.sign(&self.standing, &Grant { caller, version: None, session: None, scopes, email_confirmed: None }, ttl, now_us)
     }
 

@@ -215,7 +215,9 @@ mod tests {
 
     #[test]
     fn a_pass_is_valid_on_every_node_for_its_event_only() {
-        let (one, node, stranger) = (Passes::new(&[1; 32]), Passes::new(&[1; 32]), Passes::new(&[2; 32]));
+        let one = Passes::new(&[1; 32]);
+        let node = Passes::new(&[1; 32]);
+        let stranger = Passes::new(&[2; 32]);
         let kinds = [Pass::Email, Pass::Account, Pass::Work, Pass::Partner];
         for pass in kinds.map(|kind| kind(PersonId(5))).into_iter().chain([Pass::Session(UserId(5))]) {
             let text = one.issue(EVENT, pass);

@@ -63,7 +63,8 @@ fn points(password: &str, personal: &[&str]) -> u32 {
     let mut cheapest = vec![0];
     for end in 1..bounds.len() {
         let with_last_piece = |start: usize| {
-            let (piece, chars) = (&password[bounds[start]..bounds[end]], end - start);
+            let piece = &password[bounds[start]..bounds[end]];
+            let chars = end - start;
             let is_plain = !piece.contains(char::is_alphabetic);
             let is_edge = has_letters && is_plain && chars <= EDGE_CHARS_MAX && (start == 0 || end == bounds.len() - 1);
             let points = match chars {

@@ -120,7 +120,8 @@ fn a_session_token_contains_its_grant() {
 
 #[test]
 fn a_rotated_key_is_valid_until_its_last_token_has_expired() {
-    let (node, late) = (tokens(), tokens());
+    let node = tokens();
+    let late = tokens();
     let old = node.grant(&ada(), TTL, NOW_US).unwrap();
     let until = NOW_US + 900_000_000;
     let epochs = [KeyEpoch { until: Some(Timestamp(until)), ..KeyEpoch::default() }, rotated(NOW_US)];
@@ -143,7 +144,8 @@ fn rotated(at_us: u64) -> KeyEpoch {
 
 #[test]
 fn tokens_of_the_command_line_end_with_a_rotation() {
-    let (node, fresh) = (tokens(), tokens());
+    let node = tokens();
+    let fresh = tokens();
     let [before, after] = [NOW_US, NOW_US + 2000].map(|at| tokens().issue(caller(), TTL, at).unwrap());
     assert_eq!(node.check(&before, NOW_US), Some(ada()), "now it is cached");
     for node in [node, fresh] {

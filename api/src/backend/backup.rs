@@ -35,8 +35,14 @@ pub struct BackupView {
 impl BackupView {
     /// A backup that is requested, but not complete yet.
     pub fn requested(backup: BackupId) -> Self {
-        let (started_at, ended_at, until) = (None, None, None);
-        let (groups_done, groups, bytes, node, failure) = (None, None, None, None, None);
+        let started_at = None;
+        let ended_at = None;
+        let until = None;
+        let groups_done = None;
+        let groups = None;
+        let bytes = None;
+        let node = None;
+        let failure = None;
         Self { id: Text(backup), state: "requested", groups_done, groups, bytes, started_at, ended_at, node, until, failure }
     }
 

@@ -14,7 +14,8 @@ impl Client {
 
     /// All payments of one side, which is `ledger` or `provider`.
     pub async fn payment_records(&self, side: &str) -> Result<Vec<PaymentRecord>, ClientError> {
-        let (mut all, mut cursor) = (Vec::new(), String::new());
+        let mut all = Vec::new();
+        let mut cursor = String::new();
         loop {
             let mut page = self.get(&format!("/check/payment/{side}?limit=100{cursor}")).await?;
             all.extend(typed::<Vec<PaymentRecord>>(page["data"].take())?);

@@ -69,8 +69,10 @@ impl Client {
     /// # Errors
     /// If the cluster cannot be reached or its responses are not understood.
     pub async fn verify_prices(&self, event: &str) -> Result<(usize, Vec<String>), ClientError> {
-        let (prices, changes) = (self.prices(event).await?, self.price_changes(event).await?);
-        let (mut count, mut wrong) = (0, Vec::new());
+        let prices = self.prices(event).await?;
+        let changes = self.price_changes(event).await?;
+        let mut count = 0;
+        let mut wrong = Vec::new();
         for level in &prices.levels {
             match level.verify(&changes) {
                 Ok(more) => count += more,
@@ -138,7 +140,8 @@ impl Client {
         if let Some(level) = level {
             path.push_str(&format!("&level={level}"));
         }
-        let (mut all, mut next) = (Vec::new(), path.clone());
+        let mut all = Vec::new();
+        let mut next = path.clone();
         loop {
             let mut page = self.get(&next).await?;
             if let Value::Array(lines) = page["data"].take() {

@@ -177,7 +177,8 @@ impl Client {
 
     async fn queue_entries(&self, path: &str) -> Result<Vec<QueueEntry>, ClientError> {
         let path = format!("{path}/entry?limit=100");
-        let (mut all, mut next) = (Vec::new(), path.clone());
+        let mut all = Vec::new();
+        let mut next = path.clone();
         loop {
             let page: List<QueueEntry> = read(&self.part(&next).await?)?;
             all.extend(page.data);
@@ -202,7 +203,8 @@ impl Client {
 
     /// The first `count` people of a tile.
     async fn tile(&self, path: &str, tile: u64, count: u64) -> Result<Vec<PersonId>, ClientError> {
-        let (path, begun) = (format!("{path}/tile/{tile}"), Instant::now());
+        let path = format!("{path}/tile/{tile}");
+        let begun = Instant::now();
         loop {
             let mut people = unpack(&self.part(&path).await?).unwrap_or_default();
             if people.len() as u64 >= count {

@@ -106,7 +106,8 @@ pub async fn is_still_valid(app: &AppState, caller: Caller, headers: &HeaderMap,
 fn note_denied(app: &App, route: &Route, who: &Who, cx: Context) {
     let Some(caller) = who.caller() else { return };
     let Some(times) = app.denials.add(caller.user, (route.method.name(), route.path), Instant::now()) else { return };
-    let (app, what) = (app.clone(), format!("{} {}", route.method.name(), route.path));
+    let app = app.clone();
+    let what = format!("{} {}", route.method.name(), route.path);
     tokio::spawn(async move { app.backend.note_denied(cx, caller, what, times).await });
 }
 

@@ -149,7 +149,8 @@ impl FromRequestParts<App> for AnonymousWrite {
     type Rejection = HttpProblem;
 
     async fn from_request_parts(parts: &mut Parts, app: &App) -> Result<Self, HttpProblem> {
-        let (checked, key) = (Checked::of(parts)?, idempotency::key_of(&parts.headers)?.map(str::to_owned));
+        let checked = Checked::of(parts)?;
+        let key = idempotency::key_of(&parts.headers)?.map(str::to_owned);
         Ok(Self { cx: checked.context(Freshness::Local), app: app.clone(), uri: parts.uri.clone(), key, body: checked.body.clone() })
     }
 }

@@ -185,8 +185,11 @@ impl Routes {
             Verb::Post => Key::Required,
             Verb::Patch | Verb::Delete => Key::Optional,
         };
-        let (class, body_max, body_kind) = (Class::Normal, BODY_BYTES_MAX, BodyKind::Json);
-        let (query, operation) = (Some(Vec::new()), Operation::default());
+        let class = Class::Normal;
+        let body_max = BODY_BYTES_MAX;
+        let body_kind = BodyKind::Json;
+        let query = Some(Vec::new());
+        let operation = Operation::default();
         let route = self.all.push_mut(Route { method, path, access, scope, key, class, body_max, body_kind, query, operation, handler });
         describe(route);
         route

@@ -67,7 +67,8 @@ pub struct ResponseHeader {
 impl Route {
     /// Sets the summary, and the `operationId`, which names the method in generated clients and never changes.
     pub fn summary(&mut self, id: &'static str, summary: &'static str) -> &mut Self {
-        (self.operation.id, self.operation.summary) = (id, summary);
+        self.operation.id = id;
+        self.operation.summary = summary;
         self
     }
 

@@ -188,7 +188,9 @@ pub fn written_day(text: &str) -> Option<Timestamp> {
     }
     let mark = text.chars().find(|letter| !letter.is_ascii_digit())?;
     let mut parts = text.splitn(3, mark).map(|part| part.parse::<i16>().ok());
-    let (one, two, year) = (parts.next()??, parts.next()??, parts.next()??);
+    let one = parts.next()??;
+    let two = parts.next()??;
+    let year = parts.next()??;
     let (day, month) = match mark {
         '.' => (one, two),
         '/' if one > 12 || one == two => (one, two),

@@ -121,7 +121,9 @@ impl Coding {
     /// The coding that the client rates highest. Zstandard is preferred to gzip if both have the same rating.
     pub fn accepted(headers: &HeaderMap) -> Self {
         let Some(text) = headers.get(header::ACCEPT_ENCODING).and_then(|value| value.to_str().ok()) else { return Self::Identity };
-        let (mut zstd, mut gzip, mut any) = (None, None, 0);
+        let mut zstd = None;
+        let mut gzip = None;
+        let mut any = 0;
         for part in text.split(',') {
             let (name, rating) = parse_rating(part);
             match name {

@@ -78,7 +78,8 @@ mod tests {
     #[test]
     fn the_same_request_is_the_same_on_every_node() {
         let secret = [7; 32];
-        let (one, other) = (Requests::new(&secret, [1; 16]), Requests::new(&secret, [2; 16]));
+        let one = Requests::new(&secret, [1; 16]);
+        let other = Requests::new(&secret, [2; 16]);
         let derive =
             |node: &Requests, user: &[u8], path: &str, key: Option<&str>, body: &[u8]| node.derive(user, &Method::POST, path, key, body);
         let first = derive(&one, b"u1", "/event/e/hold", Some("k"), b"{}");

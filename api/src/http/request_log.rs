@@ -48,7 +48,9 @@ mod tests {
 
     #[test]
     fn lines_are_bounded_and_what_is_left_out_is_counted() {
-        let (log, now, quick) = (RequestLog::default(), Instant::now(), Duration::from_millis(3));
+        let log = RequestLog::default();
+        let now = Instant::now();
+        let quick = Duration::from_millis(3);
         assert_eq!(log.sample(409, quick, now), None);
         assert_eq!(log.sample(200, SLOW, now), Some(0));
         let logged = (0..100).filter(|_| log.sample(503, quick, now).is_some()).count();

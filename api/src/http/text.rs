@@ -22,7 +22,8 @@ pub fn normalize_json(json: &[u8]) -> Cow<'_, [u8]> {
     if is_plain(json) {
         return json.into();
     }
-    let (mut out, mut rest) = (Vec::with_capacity(json.len()), json);
+    let mut out = Vec::with_capacity(json.len());
+    let mut rest = json;
     while let Some(start) = rest.iter().position(|byte| *byte == b'"') {
         let mut strings = serde_json::Deserializer::from_slice(&rest[start..]).into_iter::<String>();
         let Some(Ok(text)) = strings.next() else { break };

@@ -66,7 +66,8 @@ impl SlotGuard {
 impl Connections {
     /// Limits for a listener with at most `most` connections.
     pub fn new(most: usize) -> Arc<Self> {
-        let (places, draws) = (Mutex::default(), AtomicUsize::new(0));
+        let places = Mutex::default();
+        let draws = AtomicUsize::new(0);
         Arc::new(Self { places, most, draws, addresses: Shares::new(ADDRESS_MAX), networks: Shares::new(NETWORK_MAX) })
     }
 
@@ -85,7 +86,8 @@ impl Connections {
     /// Counts a connection for its address and network. If one of them is at its limit, its connection that has been idle the longest is
     /// closed to make room: thousands of phones share the addresses of their carrier. `None` if none of them is idle.
     pub fn take_share(&self, place: &SlotGuard, address: IpAddr) -> Option<(Share, Share)> {
-        let (own, around) = (household(address), network(address));
+        let own = household(address);
+        let around = network(address);
         let shares = match self.addresses.take(own) {
             Some(share) => (share, self.networks.take(around).or_else(|| self.replace(&self.networks, around, network))?),
             // The closed connection counted for the network, too.
@@ -206,7 +208,8 @@ impl IdleTracker {
     /// Completes when the connection has been idle for `idle_timeout`, which is called again after each wait.
     pub async fn idle(&self, idle_timeout: impl Fn() -> Duration) {
         loop {
-            let (idle, idle_timeout) = (self.idle_since().map_or(Duration::ZERO, |since| since.elapsed()), idle_timeout());
+            let idle = self.idle_since().map_or(Duration::ZERO, |since| since.elapsed());
+            let idle_timeout = idle_timeout();
             if idle >= idle_timeout {
                 return;
             }
@@ -319,8 +322,10 @@ mod tests {
     #[tokio::test]
     async fn an_idle_connection_makes_room_and_a_busy_one_does_not() {
         let connections = Connections::new(2);
-        let (idle, busy) = (connections.take().unwrap(), connections.take().unwrap());
-        let (is_closed, at_work) = (serve_idle(idle), busy.tracker().begin(false));
+        let idle = connections.take().unwrap();
+        let busy = connections.take().unwrap();
+        let is_closed = serve_idle(idle);
+        let at_work = busy.tracker().begin(false);
         assert!(connections.take().is_none(), "nobody has been idle for long");
         tokio::time::sleep(IDLE_MIN).await;
         let new = connections.take().unwrap();

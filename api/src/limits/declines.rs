@@ -66,7 +66,8 @@ impl Declines {
     pub async fn admit(&self, from: IpAddr) -> Result<Attempt<'_>, HttpProblem> {
         let until = Instant::now() + WAIT_MAX;
         loop {
-            let (mut is_used_up, mut has_room) = (false, true);
+            let mut is_used_up = false;
+            let mut has_room = true;
             self.change(from, |allowance, _| {
                 allowance.in_flight += 1;
                 is_used_up |= allowance.left < 1.0;
@@ -120,12 +121,14 @@ impl Declines {
 
     /// Refills and changes the allowances of an address and of its network. `change` also gets their initial size.
     fn change(&self, from: IpAddr, mut change: impl FnMut(&mut Allowance, f64)) {
-        let (mut all, now) = (self.allowances.lock(), Instant::now());
+        let mut all = self.allowances.lock();
+        let now = Instant::now();
         for key in [household(from), network(from)].into_iter().zip(ALLOWANCES) {
             let initial = f64::from(key.1);
             let allowance = all.entry(key).or_insert(Allowance { left: initial, in_flight: 0, refilled_at: now });
             let refill = initial * (now - allowance.refilled_at).div_duration_f64(REFILL_TIME);
-            (allowance.left, allowance.refilled_at) = (allowance.left.max(initial.min(allowance.left + refill)), now);
+            allowance.left = allowance.left.max(initial.min(allowance.left + refill));
+            allowance.refilled_at = now;
             change(allowance, initial);
         }
     }

@@ -371,7 +371,8 @@ mod tests {
         config.limits.address = Rate { per_minute: 1, burst: 3 };
         config.exempt = vec![Network::parse("10.0.0.0/8").unwrap()];
         let limits = Limits::new(&config);
-        let (stranger, friend) = ("9.9.9.9".parse().unwrap(), "10.1.1.1".parse().unwrap());
+        let stranger = "9.9.9.9".parse().unwrap();
+        let friend = "10.1.1.1".parse().unwrap();
         for _ in 0..3 {
             limits.address(stranger).unwrap();
         }
@@ -386,7 +387,8 @@ mod tests {
     #[test]
     fn strangers_do_not_use_up_the_e_mails_of_an_address() {
         let limits = Limits::new(&ApiConfig::new("c", [0; 32]));
-        let (stranger, owner) = ("192.0.2.1".parse().unwrap(), "192.0.2.2".parse().unwrap());
+        let stranger = "192.0.2.1".parse().unwrap();
+        let owner = "192.0.2.2".parse().unwrap();
         assert!((0..9).any(|_| limits.mail_for("confirm", "ada@b", stranger).is_err()));
         limits.mail_for("confirm", "ada@b", owner).unwrap();
     }
@@ -396,7 +398,8 @@ mod tests {
         let mut config = ApiConfig::new("c", [0; 32]);
         config.limits.mail = Rate { per_minute: 1_000_000, burst: 1_000 };
         let limits = Limits::new(&config);
-        let (stranger, owner) = ("192.0.2.1".parse().unwrap(), "192.0.2.2".parse().unwrap());
+        let stranger = "192.0.2.1".parse().unwrap();
+        let owner = "192.0.2.2".parse().unwrap();
         assert_eq!((0..200).filter(|_| limits.mail_for("reset", "ada@b", stranger).is_ok()).count(), 24);
         limits.mail_for("reset", "ada@b", owner).unwrap();
         limits.mail_for("reset", "bob@b", stranger).unwrap();
@@ -407,7 +410,8 @@ mod tests {
     #[test]
     fn many_devices_of_one_address_have_one_share_of_the_log_ins_in_progress() {
         let limits = Limits::new(&ApiConfig::new("c", [0; 32]));
-        let (attacker, other) = ("192.0.2.1".parse().unwrap(), "192.0.2.2".parse().unwrap());
+        let attacker = "192.0.2.1".parse().unwrap();
+        let other = "192.0.2.2".parse().unwrap();
         assert!((0..1_000).all(|device| limits.login(Some(UserId(device)), attacker).is_ok()));
         let mut shares: Vec<_> = (0..1_000).filter_map(|_| limits.log_in_share(attacker).ok()).collect();
         assert_eq!(shares.len(), 16);

@@ -212,7 +212,10 @@ impl Feed {
             state.group = Some(revision.group);
             state.rev = revision.index;
             state.map = Some(Map::new(&map));
-            self.newest.send_modify(|newest| (newest.prev, newest.rev) = (state.rev, state.rev));
+            self.newest.send_modify(|newest| {
+                newest.prev = state.rev;
+                newest.rev = state.rev;
+            });
         }
         Ok(())
     }
@@ -294,7 +297,8 @@ impl Feed {
             return self.send(&mut state, revision.index, difference);
         }
         // An older state replaced the history, so readers must start over.
-        let (rev, history) = (revision.index, state.history + 1);
+        let rev = revision.index;
+        let history = state.history + 1;
         *state = State { group: state.group, history, rev, map: state.map.take(), ..State::default() };
         self.newest.send_replace(Newest { history, prev: rev, rev, delta: Utf8Bytes::default() });
     }
@@ -349,7 +353,8 @@ impl Feed {
     fn after(&self, history: u64, seen: Option<u64>) -> Option<Frame> {
         let mut guard = self.state.lock();
         let state = &mut *guard;
-        let (rev, map) = (state.rev, state.map.as_ref()?);
+        let rev = state.rev;
+        let map = state.map.as_ref()?;
         if state.history != history || seen == Some(rev) {
             return None;
         }
@@ -385,7 +390,8 @@ impl Subscription {
         loop {
             let newest = self.newest.borrow_and_update().clone();
             if newest.history != self.history {
-                (self.history, self.seen) = (newest.history, None);
+                self.history = newest.history;
+                self.seen = None;
                 return Frame { rev: newest.rev, kind: "resync", text: Utf8Bytes::from_static(RESYNC) };
             }
             let frame = match self.seen {

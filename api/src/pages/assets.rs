@@ -93,7 +93,8 @@ impl Assets {
 
     /// The URLs of these modules, and of all that they import. Without this list, a browser needs a round trip for each level of imports.
     pub fn modules(&self, roots: &[&str]) -> Vec<String> {
-        let (mut found, mut pending) = (BTreeSet::new(), roots.to_vec());
+        let mut found = BTreeSet::new();
+        let mut pending = roots.to_vec();
         while let Some(path) = pending.pop() {
             if let Some(file) = self.files.get(path).filter(|_| found.insert(path)) {
                 pending.extend(file.imports.iter().map(String::as_str));

@@ -113,7 +113,8 @@ mod tests {
     #[test]
     fn a_change_raises_the_version_of_its_events() {
         let versions = EventVersions::default();
-        let (one, two) = (versions.track(EventId(1)), versions.track(EventId(2)));
+        let one = versions.track(EventId(1));
+        let two = versions.track(EventId(2));
         let at = || (versions.current(&one), versions.current(&two));
         let first = at();
         versions.note(&[

@@ -47,7 +47,8 @@ impl Poster {
 
     /// The poster as SVG, without scripts or references.
     pub fn svg(self) -> String {
-        let ((width, height), background) = (PORTRAIT, Colors::of(self.palette).background.0);
+        let (width, height) = PORTRAIT;
+        let background = Colors::of(self.palette).background.0;
         let mut svg = format!(
             "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" width=\"{width}\" height=\"{height}\">\
              <rect width=\"{width}\" height=\"{height}\" fill=\"{background}\"/>"
@@ -66,7 +67,8 @@ impl Poster {
     }
 
     fn draw_png(self) -> Bytes {
-        let (width, height) = (usize::from(PREVIEW.0), usize::from(PREVIEW.1));
+        let width = usize::from(PREVIEW.0);
+        let height = usize::from(PREVIEW.1);
         let background = Colors::of(self.palette).background.0.channels();
         let mut pixels = background.repeat(width * height);
         for Disc { x, y, radius, color } in self.discs(PREVIEW) {
@@ -87,7 +89,9 @@ impl Poster {
 
     /// The stage at the bottom edge, and the seats that are visible in a picture of this size.
     fn discs(self, (width, height): (u16, u16)) -> Vec<Disc> {
-        let (colors, width, bottom) = (Colors::of(self.palette), f32::from(width), f32::from(height));
+        let colors = Colors::of(self.palette);
+        let width = f32::from(width);
+        let bottom = f32::from(height);
         let centre = width * STAGES[self.stage];
         let mut discs = vec![Disc { x: centre, y: bottom, radius: STAGE_RADIUS, color: colors.text.0 }];
         for row in 1..=ROWS {

@@ -86,7 +86,8 @@ impl<'a> Page<'a> {
     }
 
     fn html(self, app: &AppState, event: Option<&EventView>) -> String {
-        let (assets, config) = (Assets::current(), &app.config);
+        let assets = Assets::current();
+        let config = &app.config;
         let expand = Expand { venue: true, performers: true, event: false };
         let folder = if matches!(self.view, "console" | "gate") { self.view } else { "shop" };
         let document = Document {
@@ -128,7 +129,8 @@ struct Preview<'a> {
 
 impl<'a> Preview<'a> {
     fn new(view: &'a EventView, base: &str) -> Self {
-        let (event, venue) = (&view.event, &view.venue);
+        let event = &view.event;
+        let venue = &view.venue;
         let start = crate::zones::local(event.starts_at, &venue.time_zone);
         let start = if event.is_undated { "Postponed".into() } else { start.strftime("%a %-d %b %Y, %H:%M").to_string() };
         let place = if venue.city.is_empty() { venue.name.clone() } else { format!("{}, {}", venue.name, venue.city) };

@@ -85,7 +85,8 @@ impl Exchange {
             app.metrics.count_problem(problem.code);
             problem.at(app.config.now_us()).response(&path.to_string(), id.to_str().unwrap_or_default())
         });
-        let (status, took) = (response.status().as_u16(), started.elapsed());
+        let status = response.status().as_u16();
+        let took = started.elapsed();
         app.metrics.count_response(method == Verb::Get, status, took);
         tracing::debug!(target: LOG_TARGET, request_id = ?id, ?method, %path, status, us = took.as_micros(), "answered");
         if class != Class::Probe

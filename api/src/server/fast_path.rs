@@ -25,7 +25,8 @@ use crate::state::App;
 
 /// The response to a request; `None` if it needs the router. The future does not keep the request, so the connection can reuse its buffer.
 pub fn respond(app: &App, request: &Request, from: IpAddr) -> Option<impl Future<Output = Response<Body>> + use<>> {
-    let (uri, headers) = (request.uri(), request.headers());
+    let uri = request.uri();
+    let headers = request.headers();
     let event: EventId = uri.path().strip_suffix("/queue")?.strip_prefix("/event/")?.parse().ok()?;
     let is_unusual = |name| name == header::AUTHORIZATION || name == MIN_REVISION;
     if uri.query().is_some() || !request.body().is_end_stream() || headers.keys().any(is_unusual) || !app.backend.holds(Owner::Event(event))
@@ -41,7 +42,8 @@ pub fn respond(app: &App, request: &Request, from: IpAddr) -> Option<impl Future
         }
         Method::POST => {
             let person = PassHeader(headers.get(PASS).cloned()).read(app, event)?.person()?;
-            let (exchange, app) = (Exchange::begin(app, Verb::Post, Class::Normal, headers), app.clone());
+            let exchange = Exchange::begin(app, Verb::Post, Class::Normal, headers);
+            let app = app.clone();
             Some(Either::Right(async move {
                 let joining = async {
                     app.limits.address(from)?;

@@ -76,9 +76,12 @@ pub async fn respond(
     parts.headers.insert(REQUEST_ID, id);
     let parent = HeaderValue::try_from(trace::parent_for_peer(&tracing::Span::current()));
     parts.headers.extend(parent.ok().filter(|parent| !parent.is_empty()).map(|parent| (HeaderName::from_static("traceparent"), parent)));
-    let (cx, target) = (Context { deadline: cx.deadline + GRACE, ..cx }, parts.uri.path_and_query().map_or("", |target| target.as_str()));
+    let cx = Context { deadline: cx.deadline + GRACE, ..cx };
+    let target = parts.uri.path_and_query().map_or("", |target| target.as_str());
     let send = async |headers: &HeaderMap| {
-        let (method, target, body) = (route.method.name().to_owned(), target.to_owned(), body.to_vec());
+        let method = route.method.name().to_owned();
+        let target = target.to_owned();
+        let body = body.to_vec();
         Ok(from_wire(app.backend.forward(cx, owner, ForwardedRequest { method, target, headers: to_pairs(headers), body }).await?))
     };
     let asks_for_more = parts.headers.contains_key(header::AUTHORIZATION)
@@ -177,7 +180,8 @@ mod tests {
 
     #[test]
     fn the_owner_is_the_id_that_the_handler_will_read() {
-        let (event, ticket) = (EventId(77 << 68), TicketId(5 << 68));
+        let event = EventId(77 << 68);
+        let ticket = TicketId(5 << 68);
         let escaped = event.to_string().replacen('e', "%65", 1);
         for (pattern, path, owner) in [
             ("/event/{id}/hold/{hold}", format!("/event/{escaped}/hold/x"), Some(Owner::Event(event))),

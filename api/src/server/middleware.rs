@@ -39,7 +39,9 @@ const DRAINED_BYTES_MAX: usize = 4 * 1024 * 1024;
 pub async fn guard(app: App, route: &'static Route, from: ClientAddress, request: Request) -> Response {
     let (parts, mut body) = request.into_parts();
     let exchange = Exchange::begin(&app, route.method, route.class, &parts.headers);
-    let (uri, coding, expects_continue) = (parts.uri.clone(), Coding::accepted(&parts.headers), expects_continue(&parts.headers));
+    let uri = parts.uri.clone();
+    let coding = Coding::accepted(&parts.headers);
+    let expects_continue = expects_continue(&parts.headers);
     let cx = exchange.context(&app, from.0);
     let span = exchange.span(route.path, uri.path(), &parts.headers);
     // Pinned in place: a future that is moved takes its room twice in this one.

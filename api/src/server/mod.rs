@@ -77,7 +77,10 @@ async fn accept(listener: TcpListener, api: Api, mut shutdown: BoxFuture<'static
     tracing::debug!(address = %listener.local_addr()?, "serving");
     let begin = |(stream, from)| {
         if let Some(place) = connections.take() {
-            let (http, api, ended, connections) = (Arc::clone(&http), api.clone(), ended.clone(), Arc::clone(&connections));
+            let http = Arc::clone(&http);
+            let api = api.clone();
+            let ended = ended.clone();
+            let connections = Arc::clone(&connections);
             place.spawn(|place| Connection { http, api, ended, connections, place }.serve(stream, from));
         }
     };
@@ -160,7 +163,9 @@ impl Connection {
             },
         };
         let Some(stream) = self.handshake(stream).await else { return };
-        let (api, tracker, ending) = (self.api, Arc::clone(self.place.tracker()), is_proxy.then(|| self.ended.clone()));
+        let api = self.api;
+        let tracker = Arc::clone(self.place.tracker());
+        let ending = is_proxy.then(|| self.ended.clone());
         let service = service_fn(move |request: Request<Incoming>| {
             let has_body = !request.body().is_end_stream();
             let work = tracker.begin(has_body);
@@ -221,7 +226,8 @@ async fn accept_probes(listener: TcpListener, api: Api) {
             continue;
         };
         let Ok(place) = Arc::clone(&room).try_acquire_owned() else { continue };
-        let (api, from) = (api.clone(), from.ip().to_canonical());
+        let api = api.clone();
+        let from = from.ip().to_canonical();
         tokio::spawn(async move {
             let _place = place;
             let service = service_fn(move |request: Request<Incoming>| {

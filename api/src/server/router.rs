@@ -80,7 +80,8 @@ async fn method_not_allowed(State(app): State<App>, from: ClientAddress, allow: 
 
 /// Responds to a request without a route: as to a CORS preflight, with a file of the shop, or else with `problem`.
 fn unrouted(app: &App, ClientAddress(from): ClientAddress, request: &Request, problem: HttpProblem) -> Response {
-    let (id, path) = (app.ids.take(request.headers()), request.uri().path());
+    let id = app.ids.take(request.headers());
+    let path = request.uri().path();
     let file = || {
         let mut file = is_read(request).then(|| Assets::current().response(path))??;
         file.headers_mut().insert(header::CONTENT_SECURITY_POLICY, app.policies.strict.clone());

@@ -28,7 +28,9 @@ pub fn reason(app: &AppState, request: &Request) -> Option<Failure> {
 pub fn refuse(app: &App, request: Request, from: IpAddr, reason: Failure) -> impl Future<Output = Response<Body>> + use<> {
     let exchange = Exchange::begin(app, Verb::Post, Class::Normal, request.headers());
     let mut response = exchange.end(app, &request.uri().path(), app.limits.address(from).and(Err(reason.into())));
-    let (app, expects_continue, body) = (app.clone(), middleware::expects_continue(request.headers()), request.into_body());
+    let app = app.clone();
+    let expects_continue = middleware::expects_continue(request.headers());
+    let body = request.into_body();
     async move {
         middleware::discard(&app, body, expects_continue, &mut response).await;
         response

@@ -44,7 +44,8 @@ mod tests {
 
     #[test]
     fn a_future_is_polled_only_after_a_wake_up_or_a_move() {
-        let (polls, waker) = (Cell::new(0), RefCell::new(Waker::noop().clone()));
+        let polls = Cell::new(0);
+        let waker = RefCell::new(Waker::noop().clone());
         let mut future = poll_when_woken(poll_fn(|cx| {
             polls.set(polls.get() + 1);
             waker.replace(cx.waker().clone());
@@ -54,8 +55,10 @@ mod tests {
             assert!(Pin::new(&mut future).poll(&mut Context::from_waker(task)).is_pending());
             polls.get()
         };
-        let (first, second) = (task(), task());
-        let (first_waker, second_waker) = (Waker::from(Arc::clone(&first)), Waker::from(Arc::clone(&second)));
+        let first = task();
+        let second = task();
+        let first_waker = Waker::from(Arc::clone(&first));
+        let second_waker = Waker::from(Arc::clone(&second));
         assert_eq!([poll_in(&first_waker), poll_in(&first_waker)], [1, 1]);
         waker.borrow().wake_by_ref();
         assert!(first.is_woken.load(Ordering::Acquire));

@@ -127,7 +127,8 @@ async fn the_record_of_a_queue_is_downloaded() {
     let server = Server::start(config()).await;
     server.app.fake.inner.lock().index = 1;
     let arrived = std::cell::Cell::new((0, 0));
-    let (client, event) = (client(&server), event_id().to_string());
+    let client = client(&server);
+    let event = event_id().to_string();
     let keys = client.queue_keys().await.unwrap();
     let record = client.queue_record(&event, &keys, Vec::new(), |people, of| arrived.set((people, of))).await.unwrap();
     assert_eq!((record.state.count, record.state.threshold), (1, 0x00a1_f3c2_5b7e_9d04));
@@ -146,7 +147,8 @@ async fn only_the_exact_text_about_this_queue_is_evidence() {
     use boxoffice_api::client::{Saved, SignatureError};
 
     let server = Server::start(config()).await;
-    let (client, event) = (client(&server), event_id().to_string());
+    let client = client(&server);
+    let event = event_id().to_string();
     for (path, is_state) in [("queue", true), ("queue/draw", false)] {
         let text = String::from_utf8(client.get_bytes(&format!("/event/{event}/{path}")).await.unwrap().into()).unwrap();
         let tokens = &server.app.api.state().tokens;

@@ -166,7 +166,9 @@ impl Fake {
     /// An open event with every seat free.
     pub fn new() -> Arc<Self> {
         let inner = Inner { index: 100, seats: vec![SeatState::Available; 20], ..Inner::default() };
-        let (denied, log_ins, applying) = (Mutex::default(), tokio::sync::RwLock::default(), Mutex::new(()));
+        let denied = Mutex::default();
+        let log_ins = tokio::sync::RwLock::default();
+        let applying = Mutex::new(());
         Arc::new(Self { inner: Mutex::new(inner), hub: OnceLock::new(), denied, log_ins, applying, plan: Arc::new(plan()) })
     }
 
@@ -323,7 +325,8 @@ impl Fake {
 
 /// A captured payment attempt.
 fn captured() -> AttemptView {
-    let (started_at, decided_at) = (Rfc3339(Timestamp(1_000_000)), Some(Rfc3339(Timestamp(1_750_000))));
+    let started_at = Rfc3339(Timestamp(1_000_000));
+    let decided_at = Some(Rfc3339(Timestamp(1_750_000)));
     AttemptView {
         id: Text(AttemptId(7)),
         state: Named(AttemptState::Captured),
@@ -338,9 +341,13 @@ fn captured() -> AttemptView {
 
 /// The status of the only node.
 fn node_view() -> NodeView {
-    let (kind, role) = ("events".into(), "leader".into());
+    let kind = "events".into();
+    let role = "leader".into();
     let group = GroupView { group: GROUP, kind, role, leader: Some(1), term: 2, applied: 100, last: 100, ahead_ms: 0 };
-    let (log_fsyncs, log_bytes, cpu_us, memory_bytes) = (5, 6, 7, 9);
+    let log_fsyncs = 5;
+    let log_bytes = 6;
+    let cpu_us = 7;
+    let memory_bytes = 9;
     NodeView {
         shard: "1/1".into(),
         event_groups: 8,

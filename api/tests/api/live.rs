@@ -23,20 +23,24 @@ fn said(frame: &Frame) -> Value {
 #[tokio::test]
 async fn slow_readers_share_one_message_with_all_missed_changes() {
     let app = TestApp::new();
-    let (mut quick, mut slow, mut slower) = (watching(&app).await, watching(&app).await, watching(&app).await);
+    let mut quick = watching(&app).await;
+    let mut slow = watching(&app).await;
+    let mut slower = watching(&app).await;
     let mut rev = 0;
     for seat in 0..4 {
         rev = app.fake.move_seats(&[seat], SeatState::Held);
         let frame = quick.next().await;
         assert_eq!((said(&frame)["rev"].as_u64(), said(&frame)["set"].to_string()), (Some(rev), format!("[[{seat},1]]")));
     }
-    let (one, other) = (slow.next().await, slower.next().await);
+    let one = slow.next().await;
+    let other = slower.next().await;
     assert_eq!(said(&one)["prev"], 100);
     assert_eq!((one.rev, said(&one)["set"].to_string()), (rev, "[[0,1],[1,1],[2,1],[3,1]]".into()));
     assert_eq!(one.text.as_str().as_ptr(), other.text.as_str().as_ptr(), "encoded once");
     // After that, all readers get the same deltas.
     app.fake.move_seats(&[0], SeatState::Sold);
-    let (one, other) = (quick.next().await, slow.next().await);
+    let one = quick.next().await;
+    let other = slow.next().await;
     assert_eq!(one, other);
     assert_eq!(one.text.as_str().as_ptr(), other.text.as_str().as_ptr(), "encoded once");
 }
@@ -45,10 +49,12 @@ async fn slow_readers_share_one_message_with_all_missed_changes() {
 #[tokio::test]
 async fn a_reader_from_between_two_compared_maps_gets_a_snapshot() {
     let app = TestApp::new();
-    let (hub, mut first) = (app.fake.hub.get().unwrap(), watching(&app).await);
+    let hub = app.fake.hub.get().unwrap();
+    let mut first = watching(&app).await;
     {
         let mut inner = app.fake.inner.lock();
-        (inner.index, inner.seats[3]) = (200, SeatState::Sold);
+        inner.index = 200;
+        inner.seats[3] = SeatState::Sold;
     }
     hub.reset(GROUP);
     assert_eq!(first.next().await.rev, 200);

@@ -67,7 +67,8 @@ async fn events_name_their_images_and_where_they_are() {
     let event = app.get(&path).await.json;
     assert_eq!(event["images"][0]["id"], image_id().to_string());
     assert_eq!(event["poster"], format!("{path}/poster.svg"));
-    let (token, version) = (format!("authorization: Bearer {}", app.token(Role::Coordinator, 1)), "if-match: \"4\"");
+    let token = format!("authorization: Bearer {}", app.token(Role::Coordinator, 1));
+    let version = "if-match: \"4\"";
     let change =
         async |images: &serde_json::Value| app.send("PATCH", &path, &[&token, version], &json!({"images": images}).to_string()).await;
     let other = format!("img_{}", "0a".repeat(32));

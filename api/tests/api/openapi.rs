@@ -10,7 +10,8 @@ use serde_json::Value;
 fn every_route_is_described() {
     let mut ids = BTreeSet::new();
     for route in &routes().all {
-        let (operation, name) = (&route.operation, format!("{} {}", route.method.name(), route.path));
+        let operation = &route.operation;
+        let name = format!("{} {}", route.method.name(), route.path);
         assert!(!operation.summary.is_empty() && !operation.responses.is_empty(), "{name}: add .summary() and .response()");
         assert!(ids.insert(operation.id), "{name}: another route has the id {}", operation.id);
         assert_eq!(operation.body.is_some(), !operation.example.is_null(), "{name}: a JSON body needs an example in .request()");

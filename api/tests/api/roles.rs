@@ -33,20 +33,25 @@ fn path(route: &Route) -> String {
 
 #[tokio::test]
 async fn every_route_admits_only_the_roles_and_scopes_of_its_row() {
-    let (app, table) = (TestApp::new(), include_str!("roles.txt").lines().filter(|line| !line.starts_with('#')));
+    let app = TestApp::new();
+    let table = include_str!("roles.txt").lines().filter(|line| !line.starts_with('#'));
     let rows: Vec<Vec<&str>> = table.map(|line| line.split_whitespace().collect()).collect();
     let mut callers = Vec::new();
     for role in Role::VARIANTS.iter().map(|name| name.parse().unwrap()) {
         for scope in Scope::ALL.map(Some).into_iter().chain([None]) {
-            let (caller, scopes) = (Caller { user: UserId(1), role }, scope.map(|scope| [scope].into_iter().collect()));
-            let (grant, state) = (Grant { caller, version: None, session: None, scopes, email_confirmed: None }, app.api.state());
+            let caller = Caller { user: UserId(1), role };
+            let scopes = scope.map(|scope| [scope].into_iter().collect());
+            let grant = Grant { caller, version: None, session: None, scopes, email_confirmed: None };
+            let state = app.api.state();
             callers.push((role, scope, state.tokens.grant(&grant, state.config.token_ttl, state.config.now_us()).unwrap()));
         }
     }
     for route in &routes().all {
-        let (method, target) = (route.method.name(), path(route));
+        let method = route.method.name();
+        let target = path(route);
         let row = rows.iter().find(|row| row[..2] == [method, route.path]).unwrap_or_else(|| panic!("add {} to roles.txt", route.path));
-        let (least, needed) = (row[2].parse::<Role>().ok(), row[3].parse::<Scope>().ok());
+        let least = row[2].parse::<Role>().ok();
+        let needed = row[3].parse::<Scope>().ok();
         assert_eq!(route.scope, needed, "{row:?}");
         // The handler of the metrics decides by network: `operators_look_at_the_node` tests it.
         if route.path == "/metrics" {

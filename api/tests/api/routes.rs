@@ -349,7 +349,8 @@ async fn responses_have_a_request_id() {
     let app = TestApp::new();
     let given = app.send("GET", "/nothing", &["x-request-id: abc-1"], "").await;
     assert_eq!((given.header("x-request-id"), &given.json["request_id"]), ("abc-1", &json!("abc-1")));
-    let (one, two) = (app.get("/event").await, app.get("/event").await);
+    let one = app.get("/event").await;
+    let two = app.get("/event").await;
     assert!(!one.header("x-request-id").is_empty() && one.header("x-request-id") != two.header("x-request-id"));
     let odd = app.send("GET", "/event", &["x-request-id: a b\"c"], "").await;
     assert_ne!(odd.header("x-request-id"), "a b\"c");

@@ -18,7 +18,8 @@ fn first_data(page: &Reply) -> Value {
 async fn the_page_of_an_event_has_its_preview_and_its_data() {
     let mut config = ApiConfig { public_url: "https://tickets.example".into(), ..config() };
     config.site.name = "</script><b>Arena".into();
-    let (app, id) = (TestApp::with(config), event_id());
+    let app = TestApp::with(config);
+    let id = event_id();
     let page = app.get(&format!("/e/{id}?utm_source=x")).await;
     assert_eq!((page.status.as_u16(), page.header("cache-control")), (200, "public, max-age=1, stale-while-revalidate=5"));
     assert!(between(&page.text, "<title>", "</title>").starts_with("Midnight Radio, Arena North | ") && !page.text.contains("<b>"));
@@ -44,7 +45,8 @@ async fn drafts_and_unknown_events_get_the_page_without_an_event() {
 
 #[tokio::test]
 async fn each_page_preloads_its_view_and_only_the_checkout_allows_stripe() {
-    let (app, id) = (TestApp::new(), event_id());
+    let app = TestApp::new();
+    let id = event_id();
     for (path, view) in [
         ("/", "home"),
         ("/search?q=a", "search"),
@@ -69,7 +71,8 @@ async fn each_page_preloads_its_view_and_only_the_checkout_allows_stripe() {
 async fn only_files_of_this_build_may_be_cached() {
     let app = TestApp::new();
     let url = between(&app.get("/").await.text, "<script type=\"module\" src=\"", "\"").to_owned();
-    let (own, other) = (app.get(&url).await, app.get("/static/0123456789ab/app.js").await);
+    let own = app.get(&url).await;
+    let other = app.get("/static/0123456789ab/app.js").await;
     assert_eq!((own.header("cache-control"), other.header("cache-control")), ("public, max-age=31536000, immutable", "no-store"));
     assert_eq!((own.header("content-type"), &own.text), ("text/javascript; charset=utf-8", &other.text));
     let worker = app.get("/sw.js").await;
@@ -81,8 +84,10 @@ async fn only_files_of_this_build_may_be_cached() {
 
 #[tokio::test]
 async fn the_steps_of_the_compact_layout_add_up_to_the_plain_one() {
-    let (app, path) = (TestApp::new(), format!("/layout/{}", plan_hash()));
-    let (plain, mut compact) = (app.get(&path).await.json, app.get(&format!("{path}/compact")).await.json);
+    let app = TestApp::new();
+    let path = format!("/layout/{}", plan_hash());
+    let plain = app.get(&path).await.json;
+    let mut compact = app.get(&format!("{path}/compact")).await.json;
     assert_ne!(compact["sections"], plain["sections"]);
     let mut at = [0, 0];
     let rows = compact["sections"].as_array_mut().unwrap().iter_mut().flat_map(|section| section["rows"].as_array_mut().unwrap());

@@ -131,7 +131,8 @@ impl Bench<'_> {
 
     fn sell(&self, clients: u16, arrivals: Arrivals) -> anyhow::Result<Measured> {
         let Self { args, cluster, runtime, nodes } = self;
-        let (warm_up, length) = (Duration::from_secs(args.warm_up.into()), Duration::from_secs(args.seconds.into()));
+        let warm_up = Duration::from_secs(args.warm_up.into());
+        let length = Duration::from_secs(args.seconds.into());
         let workload = Workload {
             endpoints: cluster.endpoints.clone(),
             event: runtime.block_on(setup::put_on_sale(&nodes[0], args.seats, 0))?,

@@ -76,7 +76,8 @@ pub fn own_cpu_us() -> anyhow::Result<u64> {
 /// # Errors
 /// When the operating system does not provide it.
 pub fn cpu_us_of_threads(name: &str) -> anyhow::Result<u64> {
-    let (mut sum, name) = (0, format!("({name})"));
+    let mut sum = 0;
+    let name = format!("({name})");
     for thread in std::fs::read_dir("/proc/self/task").context("cannot read /proc/self/task")? {
         // A thread that has ended has no file any more.
         let stat = std::fs::read_to_string(thread?.path().join("stat")).unwrap_or_default();

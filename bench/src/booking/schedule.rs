@@ -66,7 +66,8 @@ mod tests {
 
     #[tokio::test]
     async fn attempts_are_due_on_time_even_if_all_clients_are_busy_and_nodes_take_turns() {
-        let (attempts, (idle, returning)) = (RefCell::new(Vec::new()), mpsc::unbounded_channel());
+        let attempts = RefCell::new(Vec::new());
+        let (idle, returning) = mpsc::unbounded_channel();
         let client = async |number: usize| loop {
             let (start, due) = oneshot::channel();
             let Some(()) = idle.send((number, start)).ok() else { return };

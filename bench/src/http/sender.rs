@@ -33,7 +33,9 @@ impl Sender {
 
     /// Sends a request. Returns what `read` makes of the definite response; `None` if there is none in time.
     pub async fn send<T>(&mut self, request: &[u8], timeout: Duration, read: impl FnOnce(Reply<'_>) -> T) -> Option<T> {
-        let (since, mut back_off, mut gives_up) = (Instant::now(), BACK_OFF, self.gives_up);
+        let since = Instant::now();
+        let mut back_off = BACK_OFF;
+        let mut gives_up = self.gives_up;
         loop {
             let is_unavailable = match self.connections[self.current].exchange(request, TRY_TIMEOUT).await {
                 Ok(reply) if !is_retryable(reply.status, reply.body) || (gives_up && reply.status == 503) => return Some(read(reply)),

@@ -68,7 +68,8 @@ impl Socket {
                 self.fill().await?;
                 continue;
             };
-            let (from, to) = (self.used + frame.head, self.used + frame.head + frame.body);
+            let from = self.used + frame.head;
+            let to = self.used + frame.head + frame.body;
             self.used = to;
             match frame.kind {
                 TEXT => break (from, to),

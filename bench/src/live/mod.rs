@@ -216,7 +216,9 @@ fn read_all(readers: &Arc<Readers>, share: usize) -> anyhow::Result<Part> {
     let opening = Rc::new(tokio::sync::Semaphore::new(OPENING_MAX));
     let tasks = LocalSet::new();
     for _ in 0..share {
-        let (readers, part, opening) = (Arc::clone(readers), Rc::clone(&part), Rc::clone(&opening));
+        let readers = Arc::clone(readers);
+        let part = Rc::clone(&part);
+        let opening = Rc::clone(&opening);
         tasks.spawn_local(async move {
             if let Err(error) = watch(&readers, &part, &opening).await {
                 readers.lost.fetch_add(1, Ordering::Relaxed);

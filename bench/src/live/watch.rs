@@ -38,7 +38,8 @@ impl Watched {
                 self.states = text_field(text, "state").and_then(base64).ok_or(Gap)?;
             }
             Some("delta") => {
-                let (prev, rev) = (number_field(text, "prev").ok_or(Gap)?, number_field(text, "rev").ok_or(Gap)?);
+                let prev = number_field(text, "prev").ok_or(Gap)?;
+                let rev = number_field(text, "rev").ok_or(Gap)?;
                 if prev > self.rev {
                     return Err(Gap);
                 }
@@ -65,7 +66,8 @@ impl Watched {
     }
 
     fn set(&mut self, seat: u32, state: u8) -> Option<()> {
-        let (place, shift) = (seat as usize / 4, seat % 4 * 2);
+        let place = seat as usize / 4;
+        let shift = seat % 4 * 2;
         let byte = self.states.get_mut(place)?;
         *byte = *byte & !(3 << shift) | (state & 3) << shift;
         Some(())

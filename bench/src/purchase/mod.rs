@@ -94,7 +94,8 @@ pub(crate) fn run(args: &PurchaseArgs) -> anyhow::Result<bool> {
         let server = server.context("the cluster has no mail.smtp: set it to a free port of this machine, or leave out --config")?;
         runtime.block_on(measure(args, config, &listen(&format!("{}:{}", server.host, server.port))?))?
     } else {
-        let (mail, dir) = (listen("127.0.0.1:0")?, std::env::temp_dir().join(format!("boxoffice-purchase-{:x}", new_id::entropy() as u64)));
+        let mail = listen("127.0.0.1:0")?;
+        let dir = std::env::temp_dir().join(format!("boxoffice-purchase-{:x}", new_id::entropy() as u64));
         let own = crate::local::for_benchmark(&dir, 1, |config| {
             config.mail.smtp = Some(format!("smtp://{}", mail.address));
             config.mail.from = Some("tickets@example.net".into());
@@ -118,8 +119,10 @@ pub(crate) fn run(args: &PurchaseArgs) -> anyhow::Result<bool> {
 
 async fn measure(args: &PurchaseArgs, config: &Path, mail: &MailServer) -> anyhow::Result<Value> {
     let cluster = Cluster::open(config, &[])?;
-    let (staff, nodes) = (cluster.client(Role::Coordinator)?, cluster.clients(Role::Operator)?);
-    let (sandbox, key) = (Sandbox::of(&cluster.config.payment)?, cluster.config.payment.key_file.clone().unwrap_or_default());
+    let staff = cluster.client(Role::Coordinator)?;
+    let nodes = cluster.clients(Role::Operator)?;
+    let sandbox = Sandbox::of(&cluster.config.payment)?;
+    let key = cluster.config.payment.key_file.clone().unwrap_or_default();
     let provider = setup::client(&sandbox.address, Some(secret::read_text(&key)?))?;
     let event = setup::put_on_sale_with(&staff, 2 * args.orders + 100, PRICE, json!({"per_user_limit": 2})).await?;
     let sale = &Sale { nodes: cluster.endpoints.clone(), event, sandbox };
@@ -130,7 +133,9 @@ async fn measure(args: &PurchaseArgs, config: &Path, mail: &MailServer) -> anyho
             &setup::new_key(),
         )
         .await?;
-    let (before, calls_before, begun) = (Sample::take(&nodes).await?, provider.get("/sandbox/counts").await?, Instant::now());
+    let before = Sample::take(&nodes).await?;
+    let calls_before = provider.get("/sandbox/counts").await?;
+    let begun = Instant::now();
 
     let is_among = |buyer: u32, percent: u32| buyer * percent % 100 < percent;
     let card = |buyer| (if is_among(buyer / 2, args.tout_percent) { 0 } else { buyer + 1 }, is_among(buyer, args.bank_percent));
@@ -139,7 +144,9 @@ async fn measure(args: &PurchaseArgs, config: &Path, mail: &MailServer) -> anyho
         (buyer, Browser::new(sale, buyer).buy(card(buyer).0, card(buyer).1).await)
     });
     let visits: Vec<_> = visits.buffer_unordered(args.rate.map_or(args.clients, |_| args.orders) as usize).collect().await;
-    let (selling, mut violations, mut orders) = (begun.elapsed(), BTreeMap::<String, u64>::new(), Vec::new());
+    let selling = begun.elapsed();
+    let mut violations = BTreeMap::<String, u64>::new();
+    let mut orders = Vec::new();
     for (buyer, visit) in visits {
         match visit {
             Ok((pressed_at, sold_at)) => orders.push((buyer, sold_at - pressed_at, sold_at)),
@@ -150,7 +157,9 @@ async fn measure(args: &PurchaseArgs, config: &Path, mail: &MailServer) -> anyho
     let arrivals = arrivals(mail, orders.len()).await;
     let cents = settle(&provider, &sale.event, orders.len() as u64 * 2 * PRICE).await?;
     // A node may have been killed on purpose.
-    let (after, calls, took) = (Sample::take(&nodes).await.ok(), provider.get("/sandbox/counts").await?, begun.elapsed());
+    let after = Sample::take(&nodes).await.ok();
+    let calls = provider.get("/sandbox/counts").await?;
+    let took = begun.elapsed();
     provider.post("/sandbox/faults", &json!({}), &setup::new_key()).await?;
 
     let delays: Vec<_> = orders.iter().filter_map(|(buyer, _, sold_at)| Some(*arrivals.get(&sale.email(*buyer))? - *sold_at)).collect();
@@ -192,7 +201,8 @@ async fn mail_codes(count: u32, sale: &Sale, staff: &Client, mail: &MailServer) 
 
 /// Waits until `count` addresses have received an e-mail, and returns the first arrival time for each.
 async fn arrivals(mail: &MailServer, count: usize) -> BTreeMap<String, Instant> {
-    let (mut arrivals, mut last) = (BTreeMap::new(), Instant::now());
+    let mut arrivals = BTreeMap::new();
+    let mut last = Instant::now();
     while arrivals.len() < count && last.elapsed() < STALLED {
         sleep(Duration::from_millis(50)).await;
         mail.take_arrivals().into_iter().for_each(|(to, at)| last = last.max(*arrivals.entry(to).or_insert(at)));

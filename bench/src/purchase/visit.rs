@@ -46,7 +46,8 @@ impl<'a> Browser<'a> {
         for path in [&format!("/event/{event}?expand=venue,performers"), "/payment/provider", &hold] {
             self.get(path).await?;
         }
-        let (pressed_at, token) = (Instant::now(), self.sale.sandbox.token(card, asks_bank).await?);
+        let pressed_at = Instant::now();
+        let token = self.sale.sandbox.token(card, asks_bank).await?;
         let paid = self.post(&format!("{hold}/pay"), &json!({"payment_method": token})).await?;
         let mut seen = self.wait(&hold, paid, true).await?;
         let order = field(&seen, "order").or_else(|_| field(&seen, "id"))?;
@@ -79,7 +80,8 @@ impl<'a> Browser<'a> {
             let _ = live.send(&json!({"type": "subscribe", "since": since}).to_string()).await;
         }
         self.post("/user/guest", &json!({"email": self.sale.email(self.number), "name": "Ada Lovelace"})).await?;
-        let (seats, total) = ([2 * self.number, 2 * self.number + 1], json!({"amount": 2 * PRICE, "currency": "EUR", "decimals": 2}));
+        let seats = [2 * self.number, 2 * self.number + 1];
+        let total = json!({"amount": 2 * PRICE, "currency": "EUR", "decimals": 2});
         let body = json!({"seats": seats, "expect_total": total, "sale_round": field(&map, "sale_round")?});
         field(&self.post(&format!("{event}/hold"), &body).await?, "id")
     }
@@ -142,7 +144,8 @@ impl<'a> Browser<'a> {
                 }
             }
             anyhow::ensure!(since.elapsed() < RETRIES.0, "no definite response");
-            (self.node, self.connection) = ((self.node + 1) % self.sale.nodes.len(), None);
+            self.node = (self.node + 1) % self.sale.nodes.len();
+            self.connection = None;
             sleep(RETRIES.1).await;
         };
         if !path.starts_with("/layout/") && self.header("content-encoding: ") == ["zstd"] {

@@ -52,8 +52,10 @@ const STALLED: Duration = Duration::from_secs(180);
 /// # Errors
 /// When a buyer's token cannot be signed.
 pub async fn sell(crowd: &Rc<Crowd>, line: Vec<(u64, u32)>) -> anyhow::Result<()> {
-    let (mut waiting, mut buyers) = (line.into_iter().peekable(), JoinSet::new());
-    let (mut last, mut since) = (None, Instant::now());
+    let mut waiting = line.into_iter().peekable();
+    let mut buyers = JoinSet::new();
+    let mut last = None;
+    let mut since = Instant::now();
     while !crowd.is_over() {
         let threshold = crowd.situation.borrow().threshold;
         while let Some((_, person)) = waiting.next_if(|(position, _)| *position < threshold) {
@@ -67,7 +69,8 @@ pub async fn sell(crowd: &Rc<Crowd>, line: Vec<(u64, u32)>) -> anyhow::Result<()
         }
         let now = Some((threshold, crowd.tally.sold.get(), crowd.tally.inside.get()));
         if now != last {
-            (last, since) = (now, Instant::now());
+            last = now;
+            since = Instant::now();
         } else if since.elapsed() > timeout(threshold, crowd.speed) {
             break;
         }
@@ -236,9 +239,11 @@ impl Buyer {
     /// Pays with a new card, and visits the bank if that asks. An inner error says whether the provider has failed. `None` without a
     /// definite response.
     async fn try_card(&mut self, held: &Held) -> anyhow::Result<Option<Result<OrderId, (bool, String)>>> {
-        let (sandbox, card) = (Sandbox::of(&self.crowd.cluster.config.payment)?, self.crowd.rng.borrow_mut().u32(..));
+        let sandbox = Sandbox::of(&self.crowd.cluster.config.payment)?;
+        let card = self.crowd.rng.borrow_mut().u32(..);
         let body = format!(r#"{{"payment_method":"{}"}}"#, sandbox.token(card, card % 100 < AT_BANK).await?);
-        let (path, mut has_accepted) = (format!("/event/{}/hold/{}/pay", self.crowd.event, held.id), false);
+        let path = format!("/event/{}/hold/{}/pay", self.crowd.event, held.id);
+        let mut has_accepted = false;
         loop {
             let mut bank = None;
             let read = |reply: Reply<'_>| {
@@ -262,7 +267,8 @@ impl Buyer {
 
     /// Holds the best seats. If fewer are left than the buyer wants, they take what they can get. `None` if there is nothing.
     async fn hold(&mut self) -> Option<Held> {
-        let (crowd, since) = (Rc::clone(&self.crowd), Instant::now());
+        let crowd = Rc::clone(&self.crowd);
+        let since = Instant::now();
         let mut quantity = basket(crowd.rng.borrow_mut().u64(..100));
         loop {
             match self.ask_for(quantity).await? {
@@ -292,7 +298,8 @@ impl Buyer {
     pub async fn ask_for(&mut self, quantity: usize) -> Option<HoldResult> {
         let round = self.crowd.situation.borrow().round.as_ref().map_or_else(String::new, |round| format!(",\"sale_round\":\"{round}\""));
         let body = format!("{{\"best\":{{\"quantity\":{quantity},\"split\":true}}{round}}}");
-        let (path, session) = (format!("/event/{}/hold", self.crowd.event), self.session.clone());
+        let path = format!("/event/{}/hold", self.crowd.event);
+        let session = self.session.clone();
         self.send(Some(Kind::Hold), "POST", &path, &session, &body, found).await
     }
 
@@ -327,7 +334,8 @@ impl Buyer {
              Content-Length: {}\r\n\r\n{body}",
             body.len()
         );
-        let (mut sender, begun) = (crowd.take_sender(), Instant::now());
+        let mut sender = crowd.take_sender();
+        let begun = Instant::now();
         let response = sender.send(request.as_bytes(), TIMEOUT, read).await;
         if let Some(kind) = kind {
             crowd.tally.note(kind, begun.elapsed());

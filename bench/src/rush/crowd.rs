@@ -150,10 +150,12 @@ pub async fn join(crowd: &Rc<Crowd>, people: Range<u32>, connections: usize, unt
 }
 
 async fn join_in_turn(crowd: Rc<Crowd>, turns: Rc<Turns>) {
-    let (mut sender, mut request) = (crowd.take_sender(), Vec::<u8>::with_capacity(256));
+    let mut sender = crowd.take_sender();
+    let mut request = Vec::<u8>::with_capacity(256);
     while let Some(person) = turns.take() {
         request.clear();
-        let (event, pass) = (crowd.event, crowd.people.pass(person));
+        let event = crowd.event;
+        let pass = crowd.people.pass(person);
         // Writing to memory cannot fail.
         let _ =
             write!(request, "POST /event/{event}/queue HTTP/1.1\r\nHost: boxoffice\r\nBoxoffice-Pass: {pass}\r\nContent-Length: 0\r\n\r\n");

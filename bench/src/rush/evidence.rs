@@ -131,7 +131,8 @@ impl Books {
     /// # Errors
     /// When the provider does not respond as documented.
     pub async fn paid(&self, event: EventId) -> anyhow::Result<BTreeMap<OrderId, u64>> {
-        let (lines, event) = (self.0.get_bytes("/sandbox/ledger").await?, event.to_string());
+        let lines = self.0.get_bytes("/sandbox/ledger").await?;
+        let event = event.to_string();
         let mut paid = BTreeMap::<OrderId, u64>::new();
         for line in lines.split(|byte| *byte == b'\n').filter(|line| !line.is_empty()) {
             let intent: Intent = serde_json::from_slice(line).context("cannot read the provider's ledger")?;
@@ -147,7 +148,9 @@ impl Books {
 
 /// The digests of all configured groups, and what could not be compared, with the reasons.
 pub async fn digests(nodes: &[Client], counts: GroupCounts) -> (Vec<Digests>, Vec<String>) {
-    let (mut all, mut missing, mut holders) = (Vec::new(), Vec::new(), BTreeMap::<u32, Vec<&Client>>::new());
+    let mut all = Vec::new();
+    let mut missing = Vec::new();
+    let mut holders = BTreeMap::<u32, Vec<&Client>>::new();
     for node in nodes {
         match node.status().await {
             Ok(status) => status.groups.iter().for_each(|group| holders.entry(group.group).or_default().push(node)),
@@ -166,7 +169,8 @@ pub async fn digests(nodes: &[Client], counts: GroupCounts) -> (Vec<Digests>, Ve
 /// The digests of a group at the newest index that all its holders have. It includes everything that any of them had applied before.
 async fn common_digest(nodes: &[&Client], group: u32) -> anyhow::Result<Digests> {
     ensure!(!nodes.is_empty(), "no holder responds");
-    let (since, mut least) = (Instant::now(), None);
+    let since = Instant::now();
+    let mut least = None;
     loop {
         let mut newest = Vec::new();
         for node in nodes {

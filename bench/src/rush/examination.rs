@@ -34,7 +34,8 @@ pub struct SaleObservations {
 /// # Errors
 /// When a response is missing, or not as documented.
 pub async fn examine(crowd: &Crowd, sale: &Sale, api: &Client, nodes: &Nodes, course: &SaleObservations) -> anyhow::Result<Vec<Check>> {
-    let (event, SaleObservations { draw, promised, joining, seen }) = (crowd.event, course);
+    let event = crowd.event;
+    let SaleObservations { draw, promised, joining, seen } = course;
     let clients = crowd.cluster.clients(Role::Operator)?;
     let queue = api.get(&format!("/event/{event}/queue?consistency=linearizable")).await?;
     let count = queue["count"].as_u64().context("the queue has no count")?;
@@ -43,7 +44,8 @@ pub async fn examine(crowd: &Crowd, sale: &Sale, api: &Client, nodes: &Nodes, co
     evidence::read_list(&clients, event, count, &mut list).await?;
     let mut checks = Vec::from(list.finish(draw, *promised, root));
 
-    let (entries, visits) = (evidence::entries(api, event).await?, crowd.visits.take());
+    let entries = evidence::entries(api, event).await?;
+    let visits = crowd.visits.take();
     checks.push(admission(&list, draw, &entries, &visits));
     checks.push(threshold(&crowd.people, &entries, &visits, seen));
     checks.push(order_of_arrival(&crowd.arrivals.take()));

@@ -76,7 +76,9 @@ impl Observer {
         self.seen.borrow_mut().push(ObservedThreshold { begun, ended: crowd.elapsed(), threshold });
         let sale = self.staff.get(&format!("/event/{}/sale", crowd.event)).await?;
         let number = |name: &str| sale[name].as_u64().with_context(|| format!("the sale has no {name}"));
-        let (available, held, sold) = (number("available")?, number("held")?, number("sold")?);
+        let available = number("available")?;
+        let held = number("held")?;
+        let sold = number("sold")?;
         let text = |name: &str| queue[name].as_str().map(str::to_owned);
         Ok(SaleProgress { queue: text("state").unwrap_or_default(), threshold, round: text("sale_round"), available, held, sold })
     }
@@ -165,7 +167,8 @@ impl Nodes {
                 // What the nodes did before the first reading does not count.
                 let now = usage(&status);
                 state.used.add(state.status.as_ref().map_or(now, usage), now);
-                (state.status, state.is_up) = (Some(status), true);
+                state.status = Some(status);
+                state.is_up = true;
             }
             self.readings.set(self.readings.get() + 1);
             sleep(INTERVAL).await;

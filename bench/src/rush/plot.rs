@@ -50,14 +50,17 @@ impl Plot<'_> {
         let _ = write!(html, "</figcaption>\n<svg viewBox=\"0 0 {WIDTH} {HEIGHT}\" role=\"img\" aria-label=\"{}\">\n", self.title);
         for step in 0..=STEPS {
             let share = f64::from(step) / f64::from(STEPS);
-            let (value, at) = (top * share, end * share);
-            let (height, place) = (y(value), x(at));
+            let value = top * share;
+            let at = end * share;
+            let height = y(value);
+            let place = x(at);
             let _ = writeln!(html, "<path class=\"grid\" d=\"M{LEFT} {height:.1}H{RIGHT}\"/>");
             let _ = writeln!(html, "<text x=\"{:.1}\" y=\"{:.1}\" text-anchor=\"end\">{}</text>", LEFT - 6.0, height + 4.0, short(value));
             let _ = writeln!(html, "<text x=\"{place:.1}\" y=\"{:.1}\" text-anchor=\"middle\">{}</text>", HEIGHT - 6.0, clock(at));
         }
         for mark in self.marks {
-            let (place, text) = (x(mark.at), escaped(&mark.text));
+            let place = x(mark.at);
+            let text = escaped(&mark.text);
             let _ = writeln!(html, "<path class=\"mark\" d=\"M{place:.1} {TOP}V{BOTTOM}\"><title>{} {text}</title></path>", clock(mark.at));
         }
         for (line, color) in self.lines.iter().zip(COLORS) {

@@ -108,7 +108,9 @@ impl Outcome {
         ];
         for (kind, figures) in Kind::ALL.into_iter().zip(self.figures) {
             let ms = |us: u64| us as f64 / 1000.0;
-            let (p50, p99, max) = (ms(figures.p50_us), ms(figures.p99_us), ms(figures.max_us));
+            let p50 = ms(figures.p50_us);
+            let p99 = ms(figures.p99_us);
+            let max = ms(figures.max_us);
             let times = format!("{}, p50 {p50:.1} ms, p99 {p99:.1} ms, max {max:.0} ms", grouped(figures.count));
             facts.push((format!("requests to {}", kind.into_str()), times));
         }
@@ -187,7 +189,10 @@ impl Outcome {
         for check in &self.checks {
             let class = if check.is_passed() { "" } else { " class=\"bad\"" };
             let more: String = check.violations.iter().chain(&check.unchecked).map(|text| format!("<br>{}", escaped(text))).collect();
-            let (verdict, name, rule, checked) = (check.verdict(), check.name, check.rule, grouped(check.checked));
+            let verdict = check.verdict();
+            let name = check.name;
+            let rule = check.rule;
+            let checked = grouped(check.checked);
             let _ = writeln!(html, "<tr><td{class}>{verdict}<td>{name}<td>{rule}{more}<td class=\"number\">{checked}");
         }
         html.push_str("</table>\n<h2>Figures</h2>\n<table>\n");

@@ -63,7 +63,8 @@ impl Screen {
                 ms(figures.p99_us)
             ));
         }
-        let (sold, inside) = (grouped(second.sold.into()), grouped(second.inside.into()));
+        let sold = grouped(second.sold.into());
+        let inside = grouped(second.inside.into());
         lines.push(format!("  sold  {sold:>12} of {}   inside {inside}", grouped(self.seats.into())));
         lines.push(format!("  nodes {:>12.1} cores   {} MiB in the largest", second.cores, second.memory_bytes >> 20));
         lines.extend(marks.iter().rev().take(MARKS).rev().map(line_of));

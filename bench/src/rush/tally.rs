@@ -121,7 +121,8 @@ impl Tally {
 
     /// The figures of each kind since the last call.
     pub fn end_second(&self) -> [Figures; KINDS] {
-        let (mut whole, mut recent) = (self.whole.borrow_mut(), self.recent.borrow_mut());
+        let mut whole = self.whole.borrow_mut();
+        let mut recent = self.recent.borrow_mut();
         let figures = from_fn(|kind| Figures::of(&recent[kind]));
         for (whole, recent) in whole.iter_mut().zip(recent.iter_mut()) {
             *whole += &*recent;

@@ -61,10 +61,12 @@ impl Timeline {
 
     /// Records every second. Never returns.
     pub async fn run(self: Rc<Self>, crowd: Rc<Crowd>, nodes: Rc<Nodes>) {
-        let (mut last, mut cpu_us) = (self.began.elapsed(), None);
+        let mut last = self.began.elapsed();
+        let mut cpu_us = None;
         loop {
             sleep(SECOND).await;
-            let (now, states) = (self.began.elapsed(), nodes.states());
+            let now = self.began.elapsed();
+            let states = nodes.states();
             let length = now.saturating_sub(last).as_secs_f64().max(1e-3);
             let used: u64 = states.iter().map(|state| state.used.cpu_us).sum();
             let since = used.saturating_sub(cpu_us.unwrap_or(used));
@@ -77,7 +79,8 @@ impl Timeline {
                 cores: since as f64 / 1e6 / length,
                 memory_bytes: states.iter().map(|state| state.used.memory_bytes).max().unwrap_or(0),
             };
-            (last, cpu_us) = (now, Some(used));
+            last = now;
+            cpu_us = Some(used);
             self.screen.show(&crowd, &second, &self.marks.borrow());
             self.seconds.borrow_mut().push(second);
         }

@@ -64,8 +64,10 @@ impl Sale {
         sleep(IDLE).await;
         let before = Sample::take(&operators).await?;
         let book = async |number: usize| {
-            let (turn, best) = (number / events.len(), json!({"best": {"quantity": TICKETS_PER_ORDER}}));
-            let (path, buyer) = (format!("/event/{}/hold", events[number % events.len()]), &buyers[turn % BUYERS]);
+            let turn = number / events.len();
+            let best = json!({"best": {"quantity": TICKETS_PER_ORDER}});
+            let path = format!("/event/{}/hold", events[number % events.len()]);
+            let buyer = &buyers[turn % BUYERS];
             let hold = at(turn, buyer).post(&path, &best, &setup::new_key()).await?;
             let path = format!("{path}/{}/pay", hold["id"].as_str().context("a hold has no id")?);
             at(turn + 1, buyer).post(&path, &json!({}), &setup::new_key()).await?;
@@ -79,7 +81,8 @@ impl Sale {
         sleep(CATCH_UP).await;
         let after = Sample::take(&operators).await?;
         let count = async |number: usize| count_tickets(&at(number, &buyers[number])).await;
-        let (found, tickets) = (share_out(clients, BUYERS, count).await?.iter().sum::<usize>(), orders * TICKETS_PER_ORDER);
+        let found = share_out(clients, BUYERS, count).await?.iter().sum::<usize>();
+        let tickets = orders * TICKETS_PER_ORDER;
         ensure!(found == tickets as usize, "the buyers have {found} tickets instead of {tickets}");
         Work::between(&idle, &before, &after, tickets, took)
     }
@@ -101,7 +104,8 @@ async fn wait_for_emails(operators: &[Client]) -> anyhow::Result<()> {
 async fn is_settled(operators: &[Client]) -> anyhow::Result<bool> {
     let nodes = operators.len();
     for operator in operators {
-        let (status, members) = (operator.get("/status").await?, operator.get("/cluster/member").await?);
+        let status = operator.get("/status").await?;
+        let members = operator.get("/cluster/member").await?;
         let active = members["data"].as_array().into_iter().flatten().filter(|member| member["state"] == "active").count();
         if active != nodes || status["feature_level"] != status["feature_level_supported"] {
             return Ok(false);
@@ -112,10 +116,12 @@ async fn is_settled(operators: &[Client]) -> anyhow::Result<bool> {
 
 /// One event in each event group. Further events in the same group stay unsold.
 async fn create_events(cluster: &Cluster, orders: u32) -> anyhow::Result<Vec<String>> {
-    let (coordinator, counts) = (cluster.client(Role::Coordinator)?, cluster.config.groups);
+    let coordinator = cluster.client(Role::Coordinator)?;
+    let counts = cluster.config.groups;
     // Some seats at the ends of rows stay free.
     let seats = orders * TICKETS_PER_ORDER / counts.events * 5 / 4 + 100;
-    let (venue, mut events) = (setup::build_venue(&coordinator, seats).await?, BTreeMap::new());
+    let venue = setup::build_venue(&coordinator, seats).await?;
+    let mut events = BTreeMap::new();
     for _ in 0..EVENTS_MAX {
         let event = setup::create_event(&coordinator, &venue, seats, 0, Value::Null).await?;
         events.entry(counts.of_event_slot(EventId::parse(&event)?.slot().number())).or_insert(event);
@@ -127,7 +133,8 @@ async fn create_events(cluster: &Cluster, orders: u32) -> anyhow::Result<Vec<Str
 }
 
 async fn count_tickets(buyer: &Client) -> anyhow::Result<usize> {
-    let (mut found, mut path) = (BTreeSet::new(), "/user/ticket?limit=100".to_owned());
+    let mut found = BTreeSet::new();
+    let mut path = "/user/ticket?limit=100".to_owned();
     loop {
         let page = buyer.get(&path).await?;
         found.extend(page["data"].as_array().into_iter().flatten().map(|ticket| ticket["id"].to_string()));

@@ -22,7 +22,8 @@ pub struct Sample {
 impl Sample {
     /// Reads the metrics of each node.
     pub async fn take(operators: &[Client]) -> anyhow::Result<Self> {
-        let (at, mut nodes) = (Instant::now(), Vec::new());
+        let at = Instant::now();
+        let mut nodes = Vec::new();
         for operator in operators {
             nodes.push(Metrics::parse(&String::from_utf8_lossy(&operator.get_bytes("/metrics").await?))?);
         }
@@ -113,7 +114,8 @@ impl Work {
     /// # Errors
     /// When a group has fewer than [`COPIES`], which would make the nodes look less busy.
     pub fn between(idle: &Sample, before: &Sample, after: &Sample, tickets: u32, took: Duration) -> anyhow::Result<Self> {
-        let (idle_seconds, seconds) = ((before.at - idle.at).as_secs_f64(), (after.at - before.at).as_secs_f64());
+        let idle_seconds = (before.at - idle.at).as_secs_f64();
+        let seconds = (after.at - before.at).as_secs_f64();
         let work = |((idle, before), after): ((&Metrics, &Metrics), &Metrics)| {
             let idle_share = (before.cpu_seconds - idle.cpu_seconds) / idle_seconds;
             NodeWork {

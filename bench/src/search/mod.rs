@@ -120,7 +120,9 @@ fn measure(args: &SearchArgs, folder: &Path) -> anyhow::Result<Vec<(&'static str
     let open = open_loop(args, &index, &queries)?;
     eprintln!("searching at full speed, compared with the bare library ...");
     let plain: Vec<Query> = (0..QUERIES).map(|number| plain(&some, number, now_us)).collect();
-    let (mut ours, mut theirs, mut mixed) = (Times::new(3)?, Times::new(3)?, Times::new(3)?);
+    let mut ours = Times::new(3)?;
+    let mut theirs = Times::new(3)?;
+    let mut mixed = Times::new(3)?;
     let mut found = 0;
     for _ in 0..TURNS {
         found += closed_loop(args, &mut ours, |number| Ok(index.search(&plain[number % QUERIES], 10, None)?.hits.len()))?;
@@ -226,7 +228,10 @@ fn query(events: &[EventDoc], number: usize, now_us: u64) -> Query {
         match rng.usize(..4) {
             0 => query.city = Some(pick(&mut rng, events).city.clone()),
             1 => query.available_only = true,
-            2 => (query.currency, query.max_price) = (Some(*b"EUR"), Some(4_000)),
+            2 => {
+                query.currency = Some(*b"EUR");
+                query.max_price = Some(4_000);
+            }
             _ => query.from_us = Some(now_us + 90 * 86_400_000_000),
         }
     }
@@ -265,7 +270,8 @@ fn open_loop(args: &SearchArgs, index: &Index, queries: &Arc<Vec<Query>>) -> any
 
 /// One turn with at least one query. It continues with the query after the last one of the previous turn. Returns the number of hits.
 fn closed_loop(args: &SearchArgs, times: &mut Times, search: impl Fn(usize) -> anyhow::Result<usize>) -> anyhow::Result<usize> {
-    let (begun, mut found) = (Instant::now(), 0);
+    let begun = Instant::now();
+    let mut found = 0;
     loop {
         let since = Instant::now();
         found += search(usize::try_from(times.len())?)?;

@@ -67,7 +67,8 @@ fn the_best_events_come_first() {
     let dir = tempfile::tempdir().unwrap();
     let index = Index::open(dir.path()).unwrap();
     index.replace(events.clone(), 1).unwrap();
-    let (mut sum, mut table) = (0.0, String::new());
+    let mut sum = 0.0;
+    let mut table = String::new();
     let all = judged();
     assert!(all.len() >= 60, "{} queries", all.len());
     for judged in &all {

@@ -130,7 +130,8 @@ impl AccountArgs {
     }
 
     async fn post(&self, action: &str) -> anyhow::Result<()> {
-        let (key, path) = (self.attempt.key(), self.path(action).await?);
+        let key = self.attempt.key();
+        let path = self.path(action).await?;
         print_object(self.common.output, &definite_result(&key, self.common.connection.client()?.post(&path, &json!({}), &key).await)?);
         Ok(())
     }
@@ -173,7 +174,8 @@ pub fn run(command: UserCommand) -> anyhow::Result<ExitCode> {
             UserCommand::Suspend(args) => args.post("suspend").await?,
             UserCommand::Unsuspend(args) => args.post("unsuspend").await?,
             UserCommand::RemoveTotp(args) => {
-                let (key, path) = (args.attempt.key(), args.path("totp").await?);
+                let key = args.attempt.key();
+                let path = args.path("totp").await?;
                 definite_result(&key, args.common.connection.client()?.delete(&path, &key).await)?;
                 eprintln!("{} can log in with the password alone, and set up a new second factor", args.user);
             }

@@ -57,7 +57,8 @@ pub async fn run(args: ActivateArgs) -> anyhow::Result<ExitCode> {
 }
 
 async fn lost_payments(client: &Client) -> anyhow::Result<Vec<Value>> {
-    let (mut all, mut query) = (Vec::new(), String::new());
+    let mut all = Vec::new();
+    let mut query = String::new();
     loop {
         let page = client.get(&format!("/restore/payment{query}")).await?;
         all.extend(page["data"].as_array().into_iter().flatten().cloned());
@@ -68,7 +69,8 @@ async fn lost_payments(client: &Client) -> anyhow::Result<Vec<Value>> {
 
 /// The number of refunds, and their sum in each currency.
 fn refunds(lost: &[Value]) -> String {
-    let (mut count, mut sums) = (0, BTreeMap::<&str, u64>::new());
+    let mut count = 0;
+    let mut sums = BTreeMap::<&str, u64>::new();
     for due in lost.iter().map(|payment| &payment["outstanding"]).filter(|due| due["amount"] != 0) {
         count += 1;
         *sums.entry(due["currency"].as_str().unwrap_or_default()).or_default() += due["amount"].as_u64().unwrap_or(0);

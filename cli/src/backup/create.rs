@@ -206,7 +206,8 @@ async fn offline(args: &CreateArgs, configs: &[Config]) -> anyhow::Result<Value>
         None => open_own(&config.backup, &config.data_dir, cluster_id)?,
     };
     let incarnation = histories.values().filter_map(|history| history.base()).map(|base| base.incarnation).max().unwrap_or_default();
-    let (mut groups, mut last_us) = (BTreeMap::new(), 0);
+    let mut groups = BTreeMap::new();
+    let mut last_us = 0;
     for (group, history) in histories {
         last_us = last_us.max(history.last_stamp_us().with_context(|| format!("cannot read the log of group {group}"))?);
         let end = history.last();

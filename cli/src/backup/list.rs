@@ -56,7 +56,8 @@ fn row(cluster_id: ClusterId, listed: &Listed) -> Vec<String> {
                 0 => "bootstrap".to_owned(),
                 at_s => format!("restore at {}", format_time(at_s.saturating_mul(1_000_000))),
             };
-            let (begins, until) = (format_time(manifest.began_us), format_time(head.until_us));
+            let begins = format_time(manifest.began_us);
+            let until = format_time(head.until_us);
             row.extend([
                 manifest.cluster.clone(),
                 origin,
@@ -73,7 +74,8 @@ fn row(cluster_id: ClusterId, listed: &Listed) -> Vec<String> {
 }
 
 fn value(cluster_id: ClusterId, listed: &Listed) -> Value {
-    let (id, cluster_id) = (listed.backup.to_string(), cluster_id.to_string());
+    let id = listed.backup.to_string();
+    let cluster_id = cluster_id.to_string();
     match &listed.stored {
         Ok(Stored { manifest, head, .. }) => json!({
             "object": "backup", "id": id, "cluster": manifest.cluster, "cluster_id": cluster_id, "incarnation": manifest.incarnation,

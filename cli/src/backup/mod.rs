@@ -87,7 +87,8 @@ impl LocationArgs {
 
     /// The backups of each cluster, or of the chosen one. It is an error if there are none: an unmounted disk looks the same.
     async fn list(&self) -> anyhow::Result<Vec<ClusterBackups>> {
-        let (location, mut found) = (self.location()?, Vec::new());
+        let location = self.location()?;
+        let mut found = Vec::new();
         for cluster_id in location.clusters().await?.into_iter().filter(|id| self.cluster_id.is_none_or(|chosen| chosen == *id)) {
             let target = location.open(cluster_id)?;
             let backups = reading::list(&target).await?;

@@ -108,7 +108,9 @@ fn describe_cause(change: &Value) -> String {
     let inputs = &change["inputs"];
     match change["cause"].as_str().unwrap_or_default() {
         "demand" => {
-            let (sold, capacity, held) = (&inputs["sold"], &inputs["capacity"], &inputs["held"]);
+            let sold = &inputs["sold"];
+            let capacity = &inputs["capacity"];
+            let held = &inputs["held"];
             format!("demand: {sold} of {capacity} sold, {} at the previous step, {held} held", inputs["sold_before"])
         }
         "policy" => {

@@ -203,7 +203,8 @@ fn shift_or_drop_past(listings: &mut Vec<Listing>, move_dates: bool) -> MovedDat
         }
     } else {
         let (over, next) = std::mem::take(listings).into_iter().partition(|listing| listing.starts_at_us <= now_us);
-        (ahead.over, *listings) = (over, next);
+        ahead.over = over;
+        *listings = next;
     }
     ahead
 }

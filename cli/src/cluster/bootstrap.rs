@@ -38,7 +38,9 @@ pub struct BootstrapArgs {
 pub async fn run(args: &BootstrapArgs) -> anyhow::Result<ExitCode> {
     let wait = Duration::from_secs(args.wait);
     let target = args.connection.target()?;
-    let (client, begun, mut last_printed) = (Client::new(target.endpoints.clone(), target.token)?, Instant::now(), String::new());
+    let client = Client::new(target.endpoints.clone(), target.token)?;
+    let begun = Instant::now();
+    let mut last_printed = String::new();
     let created = loop {
         match try_bootstrap(&client).await {
             Ok(created) => break created,

@@ -120,7 +120,8 @@ fn make_node(place: &FolderArgs, node: u64, names: &[String], days: u32, existin
     print(place, Some(node), &folder.node(node).own, &folder.read_node(node)?);
     let files = folder.node(node);
     // `cluster init` puts copies into a folder beside the CA's, and that folder is what gets installed.
-    let (ca, dir) = (fs::read_to_string(&files.ca)?, fs::canonicalize(&place.dir)?);
+    let ca = fs::read_to_string(&files.ca)?;
+    let dir = fs::canonicalize(&place.dir)?;
     for dir in [dir.with_file_name(format!("n{node}")), dir.with_file_name("nodes")] {
         let copy = Folder::at(&dir, &place.cluster).node(node);
         if copy.own.key.exists() && fs::read_to_string(&copy.ca).is_ok_and(|trusted| trusted.contains(&ca)) {

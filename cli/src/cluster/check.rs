@@ -109,7 +109,8 @@ fn of_directory(dir: &std::path::Path, connection: &Connection) -> anyhow::Resul
 async fn of_cluster(connection: &Connection) -> anyhow::Result<Report> {
     let survey = Survey::of(connection).await?;
     let first = &survey.nodes.first().context("no node responds")?.status;
-    let (counts, mut report) = (coverage::counts(first), Report { cluster: first.cluster.clone(), ..Report::default() });
+    let counts = coverage::counts(first);
+    let mut report = Report { cluster: first.cluster.clone(), ..Report::default() };
     report.unchecked.extend(survey.failed.iter().map(|(endpoint, error)| format!("the node at {endpoint}: {error}")));
     let mut alone = Vec::new();
     for GroupId(group) in counts.all() {

@@ -38,7 +38,8 @@ impl Survey {
     /// # Errors
     /// When none of the named nodes responds.
     pub async fn of(connection: &Connection) -> anyhow::Result<Self> {
-        let (mut survey, named) = (Self::default(), connection.each().await?);
+        let mut survey = Self::default();
+        let named = connection.each().await?;
         survey.ask(named.clone()).await;
         if survey.nodes.is_empty()
             && let Some((_, error)) = survey.failed.pop()
@@ -139,7 +140,8 @@ pub fn has_shards<'a>(shards: impl IntoIterator<Item = &'a str>) -> bool {
 pub fn total<'a>(figures: impl IntoIterator<Item = (&'a NodeView, f64)>) -> f64 {
     let mut figures: Vec<(&NodeView, f64)> = figures.into_iter().collect();
     figures.sort_by(|left, right| right.1.total_cmp(&left.1));
-    let (mut counted, mut sum) = (BTreeSet::new(), 0.0);
+    let mut counted = BTreeSet::new();
+    let mut sum = 0.0;
     for (node, figure) in figures {
         let own: BTreeSet<u32> = node.groups.iter().map(|group| group.group).filter(|group| *group != CATALOG.0).collect();
         if counted.is_disjoint(&own) {

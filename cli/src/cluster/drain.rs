@@ -39,7 +39,8 @@ pub struct DrainArgs {
 /// # Errors
 /// When the cluster refuses or cannot be reached, or draining takes too long.
 pub async fn run(args: &DrainArgs) -> anyhow::Result<ExitCode> {
-    let (client, node) = (args.connection.client()?, args.node);
+    let client = args.connection.client()?;
+    let node = args.node;
     let now = member(&client, node).await?;
     let (wanted, verb) = if args.undo { ("active", "undrain") } else { ("draining", "drain") };
     if now.state.0.into_str() != wanted {

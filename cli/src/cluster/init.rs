@@ -119,7 +119,8 @@ fn nodes(args: &InitArgs) -> anyhow::Result<Vec<Node>> {
 /// The shard of each founder.
 fn shards_in_turn(nodes: usize, shards: u32) -> anyhow::Result<Vec<Shard>> {
     let all: Vec<Shard> = Shard::all(shards).collect();
-    let (each, [three, five]) = (nodes / all.len(), [3, 5].map(|each| each * shards));
+    let each = nodes / all.len();
+    let [three, five] = [3, 5].map(|each| each * shards);
     ensure!(
         each * all.len() == nodes && each % 2 == 1,
         "{nodes} nodes do not fit --shards {shards}: each shard needs the same, odd number of nodes, so name {three} or {five} with --node"

@@ -119,7 +119,8 @@ fn prepare(config: &Config, joined: &Joined) -> anyhow::Result<()> {
         removed: joined.removed.iter().copied().map(NodeId).collect(),
         level: joined.level,
     };
-    let (disk, cluster_id): (Arc<dyn Disk>, _) = (Arc::new(RealDisk), joined.cluster_id.parse::<ClusterId>().map_err(anyhow::Error::msg)?);
+    let disk: Arc<dyn Disk> = Arc::new(RealDisk);
+    let cluster_id = joined.cluster_id.parse::<ClusterId>().map_err(anyhow::Error::msg)?;
     let made = bootstrap::prepare(&disk, &config.data_dir, &config.cluster, cluster_id, config.node, &book);
     made.with_context(|| {
         format!("cannot write {}; the token is used up: invite the node again with `boxoffice cluster add`", config.data_dir.display())

@@ -130,7 +130,9 @@ fn row(index: &str, term: &str, leader: &str, at: &str, what: &str) -> String {
 /// One row per command, or one for an entry without commands.
 fn rows(entry: &Value) -> String {
     let number = |name: &str| entry[name].as_u64().map_or_else(String::new, |number| number.to_string());
-    let (index, term, leader) = (number("index"), number("term"), number("leader"));
+    let index = number("index");
+    let term = number("term");
+    let leader = number("leader");
     let at = entry["at"].as_str().unwrap_or("-");
     let what: Vec<String> = match entry["commands"].as_array() {
         Some(commands) => commands.iter().map(what).collect(),

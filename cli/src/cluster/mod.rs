@@ -136,11 +136,13 @@ async fn warn_about_holders(client: &Client, leaving: &MemberView) -> anyhow::Re
     if !matches!(leaving.state.0, MemberState::Active | MemberState::Draining) {
         return Ok(());
     }
-    let (counts, members) = (coverage::read_counts(client).await?, client.members().await?);
+    let counts = coverage::read_counts(client).await?;
+    let members = client.members().await?;
     let shard: Shard = leaving.shard.parse().map_err(anyhow::Error::msg)?;
     let short = coverage::short_of_holders(counts.of_shard(shard), members.iter().filter(|member| member.node != leaving.node));
     if !short.is_empty() {
-        let (node, groups) = (leaving.node, coverage::names(&short));
+        let node = leaving.node;
+        let groups = coverage::names(&short);
         eprintln!("warning: without n{node}, fewer than {HOLDERS_MIN} active nodes hold {groups}, so one failure stops these groups");
     }
     Ok(())
@@ -167,7 +169,8 @@ async fn wait_for_member(
     timeout: Duration,
     is_settled: impl Fn(&MemberView) -> bool,
 ) -> anyhow::Result<MemberView> {
-    let (begun, mut last_printed) = (Instant::now(), String::new());
+    let begun = Instant::now();
+    let mut last_printed = String::new();
     loop {
         let now = member(client, node).await?;
         if is_settled(&now) {

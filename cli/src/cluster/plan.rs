@@ -43,7 +43,8 @@ enum Step {
 /// When the cluster cannot be reached, has too few groups, or has a member that is not active or does not respond.
 pub async fn run(args: &PlanArgs) -> anyhow::Result<ExitCode> {
     let client = args.connection.client()?;
-    let (counts, nodes) = (coverage::read_counts(&client).await?, settled(&client.members().await?)?);
+    let counts = coverage::read_counts(&client).await?;
+    let nodes = settled(&client.members().await?)?;
     let shards = args.shards;
     super::check_shard_count(counts, shards)?;
     let steps = plan(counts, &nodes, shards, args.copies);
@@ -69,7 +70,8 @@ pub async fn run(args: &PlanArgs) -> anyhow::Result<ExitCode> {
 /// The nodes with their shards. A plan counts each of them as a copy, so all must be active and respond.
 fn settled(members: &[MemberView]) -> anyhow::Result<Vec<(u64, Shard)>> {
     let node = |member: &MemberView| {
-        let (node, state) = (member.node, member.state.0);
+        let node = member.node;
+        let state = member.state.0;
         match state {
             MemberState::Active if member.reachable => Ok((node, member.shard.parse().map_err(anyhow::Error::msg)?)),
             MemberState::Active => bail!("n{node} does not respond: start it or remove it, then plan again"),

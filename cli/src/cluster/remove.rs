@@ -43,7 +43,8 @@ pub struct RemoveArgs {
 /// # Errors
 /// When the cluster refuses or cannot be reached, or it takes too long.
 pub async fn run(args: &RemoveArgs) -> anyhow::Result<ExitCode> {
-    let (client, node) = (args.connection.client()?, args.node);
+    let client = args.connection.client()?;
+    let node = args.node;
     let now = member(&client, node).await?;
     if now.state.0 != MemberState::Removed {
         warn_about_holders(&client, &now).await?;

@@ -105,7 +105,9 @@ fn of_catalog(catalog: &CatalogLedger) -> Value {
 }
 
 fn of_seats(seats: &SeatLedger) -> Value {
-    let (mut available, mut held, mut sold) = (0_u64, 0_u64, 0_u64);
+    let mut available = 0_u64;
+    let mut held = 0_u64;
+    let mut sold = 0_u64;
     for sale in seats.events() {
         let totals = sale.totals();
         available += u64::from(totals.available);
@@ -123,7 +125,8 @@ fn of_accounts(accounts: &AccountLedger) -> Value {
 
 /// Adds the digest that a running node has at the same index. Returns whether the digests are equal.
 async fn compare(target: Target, result: &mut Value) -> anyhow::Result<bool> {
-    let (url, client) = (target.endpoints.join(","), Client::new(target.endpoints, target.token)?);
+    let url = target.endpoints.join(",");
+    let client = Client::new(target.endpoints, target.token)?;
     let group = result["group"].as_u64().and_then(|group| u32::try_from(group).ok()).unwrap_or(0);
     let found = client.digest(group, result["index"].as_u64()).await?;
     let same = result["digest"] == found.digest;

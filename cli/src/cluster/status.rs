@@ -33,7 +33,8 @@ pub async fn run(args: &NodesArgs) -> anyhow::Result<ExitCode> {
     // Every node has the backup status, because it is replicated. The command works without it, too.
     let backup = args.connection.client()?.get("/backup").await.unwrap_or_default();
     let statuses = statuses(&responses);
-    let (lags, missing) = (lags(&statuses), coverage::missing(&statuses));
+    let lags = lags(&statuses);
+    let missing = coverage::missing(&statuses);
     let lines: Vec<Value> = members.iter().zip(&responses).map(|(member, response)| line(member, response.as_ref(), &lags)).collect();
     let cluster = responses.iter().flatten().find_map(|response| response["cluster"].as_str()).unwrap_or_default();
     let id = responses.iter().flatten().find_map(|response| response["cluster_id"].as_str()).unwrap_or_default();
@@ -173,7 +174,8 @@ mod tests {
     #[test]
     fn the_table_shows_nodes_that_are_silent_or_behind() {
         let group = |group: u32, role: &str, applied: u64| {
-            let (kind, role) = ("events".to_owned(), role.to_owned());
+            let kind = "events".to_owned();
+            let role = role.to_owned();
             GroupView { group, kind, role, leader: None, term: 1, applied, last: applied, ahead_ms: 0 }
         };
         let status = |node: u64, groups: [GroupView; 2], writable: bool, version: &str, feature_level_supported: u32| {

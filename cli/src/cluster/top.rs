@@ -82,7 +82,8 @@ async fn first_samples(connection: &Connection) -> anyhow::Result<(Vec<(String, 
 
 /// Samples of all nodes that respond, and the addresses of the others. An error when none responds.
 async fn sample_nodes(clients: &[(String, Client)]) -> anyhow::Result<(Vec<Sample>, Vec<String>)> {
-    let (mut samples, mut silent) = (Vec::new(), Vec::new());
+    let mut samples = Vec::new();
+    let mut silent = Vec::new();
     let mut last = None;
     // All at once, so that a node that hangs does not delay the others.
     let responses = join_all(clients.iter().map(|(_, client)| Sample::of(client))).await;

@@ -103,7 +103,8 @@ impl<'a> Catalog<'a> {
 
     async fn create_event(&self, show: &Show, now: Timestamp) -> anyhow::Result<DemoEvent> {
         let (venue, venue_id, plan) = self.venues.get(show.venue.as_str()).context("its venue is not listed")?;
-        let (start, opens) = (show.start(venue, now)?, show.opens_in_s.map(|seconds| now + seconds.seconds()));
+        let start = show.start(venue, now)?;
+        let opens = show.opens_in_s.map(|seconds| now + seconds.seconds());
         let prices: Vec<u64> = std::iter::successors(Some(show.price), |price| Some(price * 4 / 5 / 100 * 100)).take(plan.levels).collect();
         let doors_before_minutes = match show.category.as_str() {
             "club" => 0,
@@ -142,7 +143,8 @@ impl<'a> Catalog<'a> {
 async fn create_venue(client: &Client, venue: &Venue) -> anyhow::Result<(String, VenuePlan)> {
     let Venue { name, address, city, country, time_zone, .. } = venue;
     let body = json!({"name": name, "address": address, "city": city, "country": country, "time_zone": time_zone});
-    let (id, key) = (id_of(&client.post("/venue", &body, &key("venue", name)).await?)?, key("plan", name));
+    let id = id_of(&client.post("/venue", &body, &key("venue", name)).await?)?;
+    let key = key("plan", name);
     let plan = match &venue.plan {
         Plan::Bowl(capacity) => client.order_plan(&id, "bowl", name, *capacity, &key).await?,
         Plan::Hall(capacity) => client.order_plan(&id, "hall", name, *capacity, &key).await?,

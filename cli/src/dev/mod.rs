@@ -77,7 +77,9 @@ pub fn run(args: DevArgs) -> anyhow::Result<ExitCode> {
         let claim = claim_link(config, &urls).await?;
         let mut first_sales = pin!(crowd.buy_shares(&events));
         let is_selling = tokio::time::timeout_at((begun + FIRST_SALES_WAIT).into(), &mut first_sales).await.is_err();
-        let (coordinator, operator, claim) = (&coordinator, &operator, claim.as_deref());
+        let coordinator = &coordinator;
+        let operator = &operator;
+        let claim = claim.as_deref();
         Ready { urls: &urls, cluster: &cluster, events: &events, coordinator, operator, claim }.print(begun.elapsed(), args.verbose);
         let live = async {
             if is_selling {
@@ -149,7 +151,8 @@ impl Ready<'_> {
     }
 
     fn for_people(&self, took: Duration, verbose: bool) -> String {
-        let (first, data) = (&self.urls[0], self.cluster.dir.display());
+        let first = &self.urls[0];
+        let data = self.cluster.dir.display();
         let nodes = match self.cluster.settings(1).members[0].shard.count() {
             1 => "three nodes".to_owned(),
             shards => format!("{shards} shards of three nodes"),
@@ -170,7 +173,8 @@ impl Ready<'_> {
     }
 
     fn details(&self) -> Vec<String> {
-        let (data, provider) = (self.cluster.dir.display(), self.cluster.provider.url());
+        let data = self.cluster.dir.display();
+        let provider = self.cluster.provider.url();
         let mut lines: Vec<String> = self.urls.iter().map(|url| format!("  Node   {url}")).collect();
         lines.push(format!("  Logs   {data}/n1.log to n{}.log, provider.log", self.urls.len()));
         lines.extend(self.events.iter().map(|event| format!("  Event  {}  {}, {} seats", event.id, event.name, event.seats)));

@@ -108,7 +108,8 @@ fn unreachable(place: &str, why: &str) -> Finding {
 }
 
 fn check_node(name: &str, response: &NodeResponses) -> Vec<Finding> {
-    let (sample, mut findings) = (&response.sample, Vec::new());
+    let sample = &response.sample;
+    let mut findings = Vec::new();
     findings.push(match &response.unready {
         None => Finding::new(Verdict::Ok, "ready", name, "yes", ""),
         Some(why) => Finding::new(Verdict::Fail, "ready", name, why, "see BoxofficeNotReady in docs/operations.md"),
@@ -221,7 +222,8 @@ fn check_group_times(responses: &[&NodeResponses]) -> Finding {
 fn check_versions(responses: &[&NodeResponses]) -> Finding {
     let versions: BTreeSet<&str> = responses.iter().filter_map(|response| response.status["version"].as_str()).collect();
     let levels = |field: &str| responses.iter().filter_map(|response| response.status[field].as_u64()).max().unwrap_or(0);
-    let (level, supported) = (levels("feature_level"), levels("feature_level_supported"));
+    let level = levels("feature_level");
+    let supported = levels("feature_level_supported");
     let mut detail = versions.iter().copied().collect::<Vec<_>>().join(" ");
     if level < supported {
         detail += &format!(", at feature level {level} of {supported} until all nodes run the newest version");
@@ -240,7 +242,8 @@ fn check_backups_go_on(samples: &[&Sample]) -> Option<Finding> {
 }
 
 fn check_encryption(status: &Value) -> Option<Finding> {
-    let (detail, advice) = ("backups are not encrypted, and contain personal data", "set backup.key_file, see docs/backup.md");
+    let detail = "backups are not encrypted, and contain personal data";
+    let advice = "set backup.key_file, see docs/backup.md";
     let has_backups = status["enabled"] == true || status["last"].is_object();
     (has_backups && status["encrypted"] == false).then(|| Finding::new(Verdict::Warn, "backup key", "the cluster", detail, advice))
 }
@@ -326,7 +329,8 @@ mod tests {
         assert_eq!(words(&check_all(&[&ahead]))[2], "fail group time g3 have timestamps from the future, up to 28800 s ahead");
         let good = node_responses(None, status(), "");
         let mut newer = node_responses(None, status(), "");
-        (newer.status["feature_level"], newer.status["feature_level_supported"]) = (1.into(), 2.into());
+        newer.status["feature_level"] = 1.into();
+        newer.status["feature_level_supported"] = 2.into();
         let found = check_versions(&[&late, &newer]);
         assert_eq!(
             (found.verdict, found.detail.as_str()),

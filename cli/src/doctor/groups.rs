@@ -48,7 +48,8 @@ mod tests {
     #[test]
     fn every_configured_group_needs_a_leader_and_three_holders() {
         let mut members: Vec<MemberView> = (1..=6).zip(["1/2", "2/2"].repeat(3)).map(|(node, shard)| member(node, shard)).collect();
-        let (first, second) = (status(1, "1/2"), status(2, "2/2"));
+        let first = status(1, "1/2");
+        let second = status(2, "2/2");
         assert_eq!(found(&members, &[&first, &second]), ["ok all 5 groups have a leader", "ok every group has at least 3 active holders"]);
         assert_eq!(found(&members, &[&first]), ["fail no leader for g2 g4", "fail no holder of g2 g4 responds"]);
         assert_eq!(found(&members, &[]), ["fail no node reports its groups"]);

@@ -36,8 +36,10 @@ pub fn check(config: &Config, nodes: u32, events: Option<&Value>) -> Vec<Finding
         let limit = config.mail.emails_per_minute.map_or(f64::INFINITY, |limit| f64::from(limit) / 60.0);
         let of_node = limit.min(config.mail.connections as f64 * EMAILS_PER_CONNECTION);
         // Every node sends codes. Tickets are done when the node that leads the most user groups is.
-        let (groups, nodes) = (f64::from(config.groups.users), f64::from(nodes.max(1)));
-        let (codes_min, rate) = (100_000.0 / (of_node * nodes) / 60.0, of_node * groups / (groups / nodes).ceil());
+        let groups = f64::from(config.groups.users);
+        let nodes = f64::from(nodes.max(1));
+        let codes_min = 100_000.0 / (of_node * nodes) / 60.0;
+        let rate = of_node * groups / (groups / nodes).ceil();
         let what = format!(
             "at 250 ms for each e-mail, 100,000 queue codes take {codes_min:.0} minutes; {rate:.1} orders a second get their tickets"
         );

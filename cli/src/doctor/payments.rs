@@ -68,7 +68,8 @@ pub fn check(samples: &[&Sample]) -> Vec<Finding> {
     }];
     let stuck = STEPS.into_iter().filter_map(|(kind, warn, fail)| {
         let labels = format!("{{kind=\"{kind}\"}}");
-        let (count, age) = (total(&format!("payments_open{labels}")), most(&format!("payments_open_age_seconds{labels}")));
+        let count = total(&format!("payments_open{labels}"));
+        let age = most(&format!("payments_open_age_seconds{labels}"));
         let detail = format!("{count} open {}s, the oldest for {:.0} min", kind.replace('_', " "), age / 60.0);
         (age > warn)
             .then(|| Finding::new(Verdict::above(age, warn, fail), "payments", ALL, detail, "see \"Monitoring\" in docs/payments.md"))
@@ -77,7 +78,8 @@ pub fn check(samples: &[&Sample]) -> Vec<Finding> {
     if findings.len() == 1 {
         findings.push(Finding::new(Verdict::Ok, "payments", ALL, "none is stuck", ""));
     }
-    let (failed, disputed) = (total("refunds_failed"), total("disputes_open"));
+    let failed = total("refunds_failed");
+    let disputed = total("disputes_open");
     let advice = "the buyers lack their money. The organisers have an e-mail; `GET /event/{id}/sale` lists the orders";
     findings.push(Finding::new(Verdict::above(failed, 0.0, 0.0), "refunds", ALL, format!("{failed} orders with a failed refund"), advice));
     if sum("unsold_refunds_failed_total") > 0.0 {

@@ -60,7 +60,9 @@ pub async fn run(args: VerifyArgs) -> anyhow::Result<ExitCode> {
         }
     };
     let record = client.queue_record(&event, &keys, saved, progress).await?;
-    let (joined, draw, key) = (record.state.count, record.draw.clone(), record.key.clone());
+    let joined = record.state.count;
+    let draw = record.draw.clone();
+    let key = record.key.clone();
     let beacon = args.beacon_key.unwrap_or_default();
     let audit = record.verify(&beacon, own);
     let meaning = Meaning::new(&draw, &audit, &key, beacon == BeaconKey::default());
@@ -86,7 +88,9 @@ fn print(joined: u64, draw: &QueueDraw, audit: &QueueAudit, meaning: &Meaning) {
         println!("{} different people are in the draw", result.distinct);
     }
     for QueueCloseTime { at, joined, closes_at, cause, .. } in draw.closes.iter().skip(1) {
-        let (at, closes_at, cause) = (format_time(*at), format_time(*closes_at), <&str>::from(*cause));
+        let at = format_time(*at);
+        let closes_at = format_time(*closes_at);
+        let cause = <&str>::from(*cause);
         println!("at {at}, when {joined} people had joined, the close moved to {closes_at} ({cause})");
     }
     println!("the turn of {turns} people has come, and {entered} entered");

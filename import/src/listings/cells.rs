@@ -98,7 +98,8 @@ pub fn moment(day: Date, (time, offset): Clock, zone: &TimeZone) -> Result<u64, 
 pub fn split_price(text: &str) -> Result<(&str, Option<Currency>), &'static str> {
     const INVALID: &str = "is not a price, such as 25.00 or 25,00";
     let is_digit = |letter: char| letter.is_ascii_digit();
-    let (begin, end) = (text.find(is_digit).ok_or(INVALID)?, text.rfind(is_digit).ok_or(INVALID)? + 1);
+    let begin = text.find(is_digit).ok_or(INVALID)?;
+    let end = text.rfind(is_digit).ok_or(INVALID)? + 1;
     // "25,-" and "25.--" are whole amounts.
     let after = text[end..].strip_prefix([',', '.']).map_or(&text[end..], |rest| rest.trim_start_matches(['-', '–']));
     let sign = format!("{}{}", text[..begin].trim(), after.trim());
@@ -149,7 +150,8 @@ pub fn amount(text: &str, decimals: u32) -> Result<u64, &'static str> {
         }
         _ => !whole.is_empty(),
     };
-    let (fraction, places) = (fraction.trim_end_matches('0'), decimals as usize);
+    let fraction = fraction.trim_end_matches('0');
+    let places = decimals as usize;
     let all = format!("{}{fraction:0<places$}", groups.concat());
     if !is_grouped || fraction.len() > places || !all.bytes().all(|byte| byte.is_ascii_digit()) {
         return Err(INVALID);

@@ -40,7 +40,8 @@ const ALIASES: [(&str, &str); 27] = [
 pub fn find_country(written: &str) -> Option<&'static str> {
     // The table writes "Trinidad & Tobago", "St Lucia" and "Myanmar (Burma)".
     let plain = |name: &str| slug(name).trim_start_matches("the-").replace("-and-", "-").replace("saint-", "st-");
-    let (wanted, whole) = (plain(written), slug(written));
+    let wanted = plain(written);
+    let whole = slug(written);
     let alias = ALIASES.iter().find(|(_, names)| names.split(' ').any(|name| name == whole)).map(|(code, _)| *code);
     let countries = || COUNTRIES.lines().filter_map(|line| line.split_once('\t'));
     let by_code = countries().find(|(code, _)| code.eq_ignore_ascii_case(alias.unwrap_or(written)));

@@ -92,7 +92,8 @@ pub fn read(text: &str, options: &Options) -> Result<Listings, ListingError> {
     let separator = separators.into_iter().max_by_key(|&separator| known(separator)).filter(|&separator| known(separator) >= 2);
     let mut records = records(text, separator.ok_or(ListingError::UnknownFormat)?).peekable();
     let (line, names) = records.next().ok_or(ListingError::UnknownFormat)?;
-    let (mut found, mut seen) = (Listings::default(), BTreeMap::new());
+    let mut found = Listings::default();
+    let mut seen = BTreeMap::new();
     let header = Header::new(names, options, &mut found.warnings).map_err(|detail| ListingError::Table { line, detail })?;
     while let Some((number, cells)) = records.next() {
         let refuse = |detail: String| Err(ListingError::Table { line: number, detail });
@@ -141,7 +142,8 @@ fn column(name: &str) -> Option<(Column, usize)> {
 
 impl Header {
     fn new(names: StringRecord, options: &Options, warnings: &mut Vec<String>) -> Result<Self, String> {
-        let (mut columns, mut unknown) = (BTreeMap::<Column, usize>::new(), Vec::new());
+        let mut columns = BTreeMap::<Column, usize>::new();
+        let mut unknown = Vec::new();
         for (index, name) in names.iter().enumerate().filter(|(_, name)| !name.trim().is_empty()) {
             let Some(found) = column(name) else {
                 unknown.push(name);
@@ -182,11 +184,16 @@ impl<'a> Line<'a> {
             self.errors.push(Skip { pointer, code: SkipCode::Invalid, detail });
             return None;
         }
-        let (name, place) = (self.required(Column::Name), self.place());
+        let name = self.required(Column::Name);
+        let place = self.place();
         // Without a time zone, the form of the times is still checked.
         let zone = place.as_ref().and_then(|place| zones::find(&place.time_zone)).unwrap_or(TimeZone::UTC);
-        let (times, price) = (self.times(&zone), self.price());
-        let (name, place, (starts_at_us, ends_at_us), (price, currency)) = (name?, place?, times?, price?);
+        let times = self.times(&zone);
+        let price = self.price();
+        let name = name?;
+        let place = place?;
+        let (starts_at_us, ends_at_us) = times?;
+        let (price, currency) = price?;
         let short = |text: &str| slug(text).chars().take(80).collect::<String>();
         let key = match self.cell(Column::Key) {
             "" => format!("csv:{}:{}:{}:{}", short(&name), starts_at_us / 1_000_000, short(&place.name), short(&place.city)),
@@ -209,7 +216,8 @@ impl<'a> Line<'a> {
     }
 
     fn place(&mut self) -> Option<ListingVenue> {
-        let (name, city) = (self.required(Column::Venue), self.required(Column::City));
+        let name = self.required(Column::Venue);
+        let city = self.required(Column::City);
         let capacity = match self.options.capacity.filter(|_| self.cell(Column::Capacity).is_empty()) {
             Some(capacity) => Some(capacity),
             None => {
@@ -231,8 +239,10 @@ impl<'a> Line<'a> {
 
     /// The start and the end. An end without a date is the next time that clocks show it, and one without a time is the end of its day.
     fn times(&mut self, zone: &TimeZone) -> Option<(u64, Option<u64>)> {
-        let (start, end) = (self.date_and_time(START), self.date_and_time(END));
-        let ((start_column, day, clock), (end_column, last_day, end_clock)) = (start?, end?);
+        let start = self.date_and_time(START);
+        let end = self.date_and_time(END);
+        let (start_column, day, clock) = start?;
+        let (end_column, last_day, end_clock) = end?;
         let (day, clock) = self.check(start_column, day.zip(clock).ok_or("is not enough: the start needs a date and a time of day"))?;
         let starts_at_us = self.check(start_column, cells::moment(day, clock, zone))?;
         if last_day.is_none() && end_clock.is_none() {

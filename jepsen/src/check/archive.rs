@@ -6,7 +6,9 @@ use crate::history::{Kind, Op};
 /// Checks the reads and refunds of past orders. If the run archives, it proves nothing unless archived orders were read and refunded.
 pub fn check(ops: &[Op]) -> Verdict {
     let named = |f: &str| ops.iter().filter(|op| op.f == f && op.asked["event"].is_string()).collect::<Vec<_>>();
-    let (archivings, reads, refunds) = (named("archive"), named("order"), named("refund"));
+    let archivings = named("archive");
+    let reads = named("order");
+    let refunds = named("refund");
     let mut verdict = Verdict::default();
     if archivings.is_empty() && reads.is_empty() {
         return verdict;
@@ -69,7 +71,8 @@ mod tests {
 
     #[test]
     fn a_run_is_valid_only_if_an_archived_order_was_read_and_refunded() {
-        let (archive, refund) = (("archive", json!({"file": "f"})), ("refund", json!({"refund": "r"})));
+        let archive = ("archive", json!({"file": "f"}));
+        let refund = ("refund", json!({"refund": "r"}));
         let read = ("order", json!({"refunds": ["r"]}));
         assert!(verdict(&[archive.clone(), refund.clone(), archive.clone(), read.clone()]).is_valid());
         assert_eq!(verdict(&[archive.clone(), refund.clone(), read.clone()]).unknown, ["there were no reads of archived orders"]);

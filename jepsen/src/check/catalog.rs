@@ -60,7 +60,8 @@ fn writes_by_event(ops: &[Op]) -> BTreeMap<&str, EventWrites<'_>> {
         let event = if is_made { &op.got["event"] } else { &op.asked["event"] };
         let Some(event) = event.as_str().filter(|_| is_made || ["publish", "rename", "cancel"].contains(&op.f.as_str())) else { continue };
         let story = stories.entry(event).or_default();
-        let (word, happened) = (op.asked["word"].as_str(), op.end == Kind::Ok);
+        let word = op.asked["word"].as_str();
+        let happened = op.end == Kind::Ok;
         match op.f.as_str() {
             "make" => {
                 story.words.extend(word);
@@ -86,7 +87,8 @@ fn writes_by_event(ops: &[Op]) -> BTreeMap<&str, EventWrites<'_>> {
 
 /// An acknowledged change that is not in the catalog.
 fn lost_change(story: &EventWrites, catalog: &Value) -> Option<String> {
-    let (name, status) = (catalog["name"].as_str().unwrap_or_default(), catalog["status"].as_str().unwrap_or_default());
+    let name = catalog["name"].as_str().unwrap_or_default();
+    let status = catalog["status"].as_str().unwrap_or_default();
     if !story.words.contains(&name) {
         return Some(format!("its name is {name}, expected {:?}", story.words));
     }
@@ -104,13 +106,16 @@ pub fn matches_history(ops: &[Op], seen: &Value) -> bool {
 
 /// The difference between the catalog and what nodes find, if there is one.
 fn disagreement(seen: &Value) -> Option<String> {
-    let (name, status) = (&seen["catalog"]["name"], seen["catalog"]["status"].as_str().unwrap_or_default());
+    let name = &seen["catalog"]["name"];
+    let status = seen["catalog"]["status"].as_str().unwrap_or_default();
     let views = seen["views"].as_array().map(Vec::as_slice).unwrap_or_default();
     if views.is_empty() || !name.is_string() {
         return Some("no node was asked".into());
     }
     for line in views {
-        let (node, word, found) = (&line["node"], &line["word"], &line["found"]);
+        let node = &line["node"];
+        let word = &line["word"];
+        let found = &line["found"];
         if !found.is_object() {
             return Some(format!("node {node} does not respond to a search"));
         }

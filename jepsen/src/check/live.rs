@@ -10,7 +10,8 @@ use crate::history::{Kind, Record};
 
 /// Checks what watchers received.
 pub fn check(records: &[Record]) -> Verdict {
-    let (mut seen, mut asked) = (MapObservations::default(), BTreeMap::new());
+    let mut seen = MapObservations::default();
+    let mut asked = BTreeMap::new();
     for record in records.iter().filter(|record| ["frame", "caught", "as_of"].contains(&record.f.as_str())) {
         if record.kind == Kind::Invoke {
             asked.insert(record.process, record.index);
@@ -51,7 +52,9 @@ struct MapObservations<'a> {
 impl<'a> MapObservations<'a> {
     fn take(&mut self, record: &'a Record, op: u64) {
         let number = |name: &str| record.value[name].as_u64().unwrap_or(0);
-        let (event, rev, states) = (number("event"), number("rev"), &record.value["states"]);
+        let event = number("event");
+        let rev = number("rev");
+        let states = &record.value["states"];
         let at = format!("event {event} at {rev}, node {}", record.node.unwrap_or(0));
         match (record.f.as_str(), record.kind, record.error.as_deref()) {
             ("frame", Kind::Ok, _) => {
@@ -109,8 +112,11 @@ mod tests {
     impl HistoryBuilder {
         fn note(mut self, process: u64, f: &str, end: (Kind, Value, Option<&str>)) -> Self {
             for (kind, value, error) in [(Kind::Invoke, json!({}), None), end] {
-                let (index, error) = (self.0.len() as u64, error.map(str::to_owned));
-                let (time, node, position) = (index, Some(1), None);
+                let index = self.0.len() as u64;
+                let error = error.map(str::to_owned);
+                let time = index;
+                let node = Some(1);
+                let position = None;
                 self.0.push(Record { index, time, process, kind, f: f.into(), value, position, node, error });
             }
             self

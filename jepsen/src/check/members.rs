@@ -33,7 +33,9 @@ pub fn check(ops: &[Op]) -> Verdict {
 pub fn violations(seen: &Value) -> Vec<String> {
     let with_shard = |line: &Value| line["node"].as_u64().zip(line["shard"].as_str().and_then(Shard::parse));
     let expected: BTreeMap<u64, Shard> = list(&seen["expected"]).iter().filter_map(with_shard).collect();
-    let (views, mut found, mut votes) = (list(&seen["views"]), Vec::new(), 0);
+    let views = list(&seen["views"]);
+    let mut found = Vec::new();
+    let mut votes = 0;
     if views.len() < expected.len() {
         found.push(format!("only {} of {} nodes list the members", views.len(), expected.len()));
     }
@@ -88,7 +90,8 @@ mod tests {
     /// Node 1 was replaced by two shards of three nodes. Node 7 does not vote in the catalog.
     fn grown() -> Value {
         let member = |node: u64| {
-            let (shard, learns) = (format!("{}/2", node % 2 + 1), u64::from(node == 7));
+            let shard = format!("{}/2", node % 2 + 1);
+            let learns = u64::from(node == 7);
             json!({"node": node, "shard": shard, "state": "active", "voter_groups": 3 - learns, "learner_groups": learns, "gone": false})
         };
         let removed = json!({"node": 1, "shard": "1/1", "state": "removed", "voter_groups": 0, "learner_groups": 0, "gone": true});

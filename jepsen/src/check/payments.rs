@@ -129,7 +129,8 @@ impl Case<'_> {
             refunded: sum(Intent::refunded),
             charged_back: sum(|intent| intent.charged_back),
         };
-        let (state, payment) = (text(&self.order["state"]), text(&self.order["payment"]));
+        let state = text(&self.order["state"]);
+        let payment = text(&self.order["payment"]);
         let expected = match (state, payment) {
             ("confirmed" | "partially_refunded" | "refunded" | "charged_back", "captured") => Amounts {
                 reserved: 0,
@@ -159,7 +160,9 @@ impl Case<'_> {
         // The provider has no record of a refund that it refused. It has a reason only if the money has moved in another way.
         let may_refuse = self.intents.iter().any(|intent| intent.dispute.is_some()) || self.refunds().any(|refund| refund.refund.is_none());
         for refund in items(&self.order["refunds"]) {
-            let (id, amount, state) = (text(&refund["provider_id"]), cents(&refund["amount"]), text(&refund["state"]));
+            let id = text(&refund["provider_id"]);
+            let amount = cents(&refund["amount"]);
+            let state = text(&refund["state"]);
             let may_be_unsent = match state {
                 "requested" => self.has_open_dispute(),
                 "done" => amount == 0 || !self.is_captured(),
@@ -205,7 +208,8 @@ impl Case<'_> {
 pub fn check_pins(books: &Books) -> Verdict {
     let at_bank = books.intents.iter().filter(|intent| intent.method == CARD_WITH_BANK);
     let at_bank: BTreeSet<&str> = at_bank.map(|intent| intent.attempt.as_str()).collect();
-    let (mut verdict, mut longest) = (Verdict::default(), 0);
+    let mut verdict = Verdict::default();
+    let mut longest = 0;
     for attempt in books.orders.iter().flat_map(|order| items(&order["attempts"])) {
         let id = text(&attempt["id"]);
         let allowed = PIN_MAX_MS + if at_bank.contains(id) { AUTHENTICATION_TIMEOUT_S * 1000 } else { 0 };

@@ -118,14 +118,17 @@ impl Violation {
 
 /// Checks the operations on all queues. Only a run that `had_wrong_clocks` may end with a close from the future.
 pub fn check(ops: &[Op], had_wrong_clocks: bool) -> Verdict {
-    let (mut verdict, mut queues, mut recorded) = (Verdict::default(), BTreeMap::<u64, QueueObservations>::new(), BTreeSet::new());
+    let mut verdict = Verdict::default();
+    let mut queues = BTreeMap::<u64, QueueObservations>::new();
+    let mut recorded = BTreeSet::new();
     for op in ops.iter().filter(|op| ["join", "enter", "queue", "record"].contains(&op.f.as_str())) {
         let event = op.asked["event"].as_u64().unwrap_or(0);
         if queues.entry(event).or_default().take(op).is_some() && op.f == "record" {
             recorded.insert(event);
         }
     }
-    let (mut entered, mut is_any_open) = (0, queues.is_empty());
+    let mut entered = 0;
+    let mut is_any_open = queues.is_empty();
     for (event, seen) in &mut queues {
         seen.record.closes_late &= had_wrong_clocks;
         if !recorded.contains(event) {
@@ -159,7 +162,9 @@ impl QueueObservations {
         // Somebody may have joined between two reads, so the longest list has everyone.
         let lists = self.record.lists.iter().map(|(_, list)| list.as_slice());
         let list = lists.max_by_key(|list| list.len()).unwrap_or_default();
-        let (lists, places, order) = (self.check_lists(list), self.check_places(), self.check_order(list));
+        let lists = self.check_lists(list);
+        let places = self.check_places();
+        let order = self.check_order(list);
         [lists, places, order, self.check_draw(list), self.check_list_prefixes(list), self.check_entries(list), self.check_thresholds()]
             .concat()
     }
@@ -193,13 +198,14 @@ impl QueueObservations {
 
     /// Everyone has one position, and keeps their place until they enter.
     fn check_places(&self) -> Vec<Violation> {
-        let (mut found, mut numbers) = (Vec::new(), BTreeMap::<u128, BTreeMap<u64, u64>>::new());
+        let mut found = Vec::new();
+        let mut numbers = BTreeMap::<u128, BTreeMap<u64, u64>>::new();
         let published = &self.record.published;
         for Join { person, place, op, .. } in &self.joins {
             let Some(QueuePlace { number, is_early, position }) = *place else { continue };
             numbers.entry(*person).or_default().insert(number, *op);
-            let (is_wrong, expected) =
-                (published.closing.is_some_and(|(early, _)| is_early != (number < early)), published.position(*person, number));
+            let is_wrong = published.closing.is_some_and(|(early, _)| is_early != (number < early));
+            let expected = published.position(*person, number);
             if is_wrong || (position.is_some() && position != expected) {
                 let detail =
                     format!("{person:032x} has number {number}, early = {is_early}, position {position:x?}, expected {expected:x?}");
@@ -220,7 +226,8 @@ impl QueueObservations {
 
     /// Anyone who had a place before somebody else asked for one is before them in the list. Nobody is in the list without having asked.
     fn check_order(&self, list: &[u128]) -> Vec<Violation> {
-        let (mut found, mut asked) = (Vec::new(), BTreeMap::<u128, &Join>::new());
+        let mut found = Vec::new();
+        let mut asked = BTreeMap::<u128, &Join>::new();
         for join in &self.joins {
             let earliest = asked.entry(join.person).or_insert(join);
             if join.from < earliest.from {
@@ -242,7 +249,8 @@ impl QueueObservations {
         completed.sort_by_key(|(join, _)| join.to);
         let mut asked: Vec<&Join> = asked.into_values().collect();
         asked.sort_by_key(|join| join.from);
-        let (mut completed, mut last) = (completed.into_iter().peekable(), None::<(&Join, u64)>);
+        let mut completed = completed.into_iter().peekable();
+        let mut last = None::<(&Join, u64)>;
         for join in asked {
             while let Some(before) = completed.next_if(|(before, _)| before.to < join.from) {
                 last = last.filter(|(_, number)| *number > before.1).or(Some(before));
@@ -292,7 +300,8 @@ impl QueueObservations {
 
     /// Every list that anyone saw is the start of the final one.
     fn check_list_prefixes(&self, list: &[u128]) -> Vec<Violation> {
-        let (mut found, mut roots) = (Vec::new(), BTreeMap::<u64, Option<Hash>>::new());
+        let mut found = Vec::new();
+        let mut roots = BTreeMap::<u64, Option<Hash>>::new();
         for poll in &self.polls {
             let expected = roots.entry(poll.count).or_insert_with(|| list.get(..poll.count as usize).map(root));
             if *expected != Some(poll.root) {
@@ -360,17 +369,22 @@ impl QueueObservations {
 
     /// Adds an operation. `None` = its values cannot be read.
     fn take(&mut self, op: &Op) -> Option<()> {
-        let (asked, got, is_ok) = (&op.asked, &op.got, op.end == Kind::Ok);
+        let asked = &op.asked;
+        let got = &op.got;
+        let is_ok = op.end == Kind::Ok;
         match op.f.as_str() {
             "join" => {
                 let place =
                     || Some(QueuePlace { number: got["number"].as_u64()?, is_early: got["early"].as_bool()?, position: position(got) });
-                let (person, place) = (person(asked)?, if is_ok { place() } else { None });
+                let person = person(asked)?;
+                let place = if is_ok { place() } else { None };
                 self.joins.push(Join { person, from: op.from, to: op.to, place, op: op.index });
             }
             "enter" => self.enters.push(Enter { person: person(asked)?, from: op.from, is_in: is_ok, op: op.index }),
             "queue" if is_ok => {
-                let (count, root, threshold) = (got["count"].as_u64()?, hash_of(&got["root"])?, number_of(&got["threshold"])?);
+                let count = got["count"].as_u64()?;
+                let root = hash_of(&got["root"])?;
+                let threshold = number_of(&got["threshold"])?;
                 self.polls.push(Poll { count, root, threshold, to: op.to, op: op.index });
             }
             "record" if is_ok => {
@@ -385,7 +399,8 @@ impl QueueObservations {
 
 /// People who got another id when they proved again who they are.
 fn changed_people(ops: &[Op]) -> Vec<Anomaly> {
-    let (mut known, mut found) = (BTreeMap::<String, &Op>::new(), Vec::new());
+    let mut known = BTreeMap::<String, &Op>::new();
+    let mut found = Vec::new();
     for op in ops.iter().filter(|op| op.f == "pass" && op.end == Kind::Ok) {
         let first = *known.entry(op.asked.to_string()).or_insert(op);
         if first.got["person"] != op.got["person"] {
@@ -413,8 +428,10 @@ fn lost_sessions(ops: &[Op]) -> Vec<Anomaly> {
 
 /// Reads the public record: the responses of the cluster, and the tiles of each node in Base64.
 fn record(got: &Value) -> Option<Record> {
-    let (state, terms) = (&got["state"], &got["draw"]);
-    let (closing, result) = (&terms["closing"], &terms["draw"]);
+    let state = &got["state"];
+    let terms = &got["draw"];
+    let closing = &terms["closing"];
+    let result = &terms["draw"];
     let published = Published {
         commitment: hash_of(&terms["commitment"])?,
         closing: if closing.is_object() { Some((closing["early"].as_u64()?, hash_of(&closing["root"])?)) } else { None },
@@ -422,7 +439,9 @@ fn record(got: &Value) -> Option<Record> {
     };
     let lists = got["lists"].as_array()?.iter().map(|list| Some((list["node"].as_u64()?, people(&list["tiles"])?)));
     let entries = got["entries"].as_array()?.iter().map(|entry| {
-        let (number, joined, threshold) = (entry["number"].as_u64()?, entry["joined"].as_u64()?, number_of(&entry["threshold"])?);
+        let number = entry["number"].as_u64()?;
+        let joined = entry["joined"].as_u64()?;
+        let threshold = number_of(&entry["threshold"])?;
         Some(Entry { person: person(entry)?, number, joined, threshold, is_bypass: entry["bypass"].as_bool()? })
     });
     Some(Record {

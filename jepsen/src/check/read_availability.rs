@@ -43,7 +43,8 @@ pub fn check(ops: &[Op]) -> Verdict {
     let mut verdict = Verdict::default();
     for op in ops.iter().filter(|op| op.f == OUTAGE_READ) {
         verdict.count("reads while a shard was down", 1);
-        let (asked, response) = (&op.asked, &op.got["response"]);
+        let asked = &op.asked;
+        let response = &op.got["response"];
         if op.got["status"] != asked["promised"] {
             let detail = format!("node {} responds to {} with {response}, expected {}", asked["node"], asked["path"], asked["promised"]);
             verdict.anomalies.push(Anomaly::new("wrong_status_without_shard", detail, vec![op.index]));

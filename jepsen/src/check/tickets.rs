@@ -143,7 +143,8 @@ mod tests {
             let index = self.0.len() as u64;
             let error = got.as_str().map(str::to_owned);
             let to = if end == Kind::Info { u64::MAX } else { index * 10 + 5 };
-            let (f, position) = (f.to_owned(), None);
+            let f = f.to_owned();
+            let position = None;
             self.0.push(Op { index, process: 0, f, asked, from: index * 10, to, end, got, position, error });
             self
         }

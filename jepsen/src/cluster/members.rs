@@ -48,13 +48,17 @@ impl Cluster {
     pub async fn join(&self, shard: Shard) -> anyhow::Result<u64> {
         let node = self.newest() + 1;
         ensure!(node <= self.nodes.len() as u64, "no more nodes can join: node {node} is not configured");
-        let (peer, http, key) = (self.peer_address(1, node).to_string(), self.url(node), format!("invite-{node}"));
+        let peer = self.peer_address(1, node).to_string();
+        let http = self.url(node);
+        let key = format!("invite-{node}");
         let add = ["cluster", "add", "--shard", &shard.to_string(), "--peer", &peer, "--http", &http, "--key", &key, "-o", "json"];
         let invited: Value = serde_json::from_str(&self.retry_command(&add).await?).context("cannot read the invitation")?;
         ensure!(invited["node"] == node, "expected an invitation for node {node}: {invited}");
         let token = self.node(node).folder.join("token");
         fs::write(&token, invited["token"].as_str().context("the invitation has no token")?)?;
-        let (config, token, key) = (self.config(node).display().to_string(), token.display().to_string(), format!("join-{node}"));
+        let config = self.config(node).display().to_string();
+        let token = token.display().to_string();
+        let key = format!("join-{node}");
         let asked = self.running_urls();
         self.retry_command(&["cluster", "join", "--config", &config, "--token-file", &token, "--key", &key, "--endpoint", &asked]).await?;
         self.spawn(node)?;

@@ -55,7 +55,8 @@ impl Archiver {
 
     /// What it has done, as the fault `archive-now`.
     pub fn report(&self) -> InjectedFault {
-        let (to, note) = (self.operator.shared.recorder.now(), format!("{} files of {} events", self.files.len(), self.events.len()));
+        let to = self.operator.shared.recorder.now();
+        let note = format!("{} files of {} events", self.files.len(), self.events.len());
         InjectedFault { fault: Fault::ArchiveNow, from: self.from, to, is_real: !self.files.is_empty(), note, without_writes: None }
     }
 }
@@ -91,8 +92,11 @@ pub async fn archive(operator: &mut Buyer, event: &str) -> Option<String> {
 /// # Errors
 /// When it does not have all files in time.
 pub async fn repair(cluster: &Cluster, node: u64) -> anyhow::Result<u64> {
-    let (http, base, since) = (Http::new()?, cluster.url(node), Instant::now());
-    let (mut path, mut repaired) = ("/archive/repair".to_owned(), 0);
+    let http = Http::new()?;
+    let base = cluster.url(node);
+    let since = Instant::now();
+    let mut path = "/archive/repair".to_owned();
+    let mut repaired = 0;
     loop {
         let request = Request { method: Method::POST, base: &base, path: &path, token: Some(cluster.operator()), ..Request::default() };
         match http.send(&request).await {
@@ -117,7 +121,8 @@ impl Nemesis<'_> {
         let members = self.surviving_members();
         let by_shard: BTreeMap<Shard, u64> = members.iter().chain([&spared]).map(|node| (self.cluster.shard(*node), *node)).collect();
         let (spared, victims): (Vec<u64>, Vec<u64>) = members.into_iter().partition(|node| by_shard.values().any(|spared| spared == node));
-        let (since, mut count) = (Instant::now(), 0);
+        let since = Instant::now();
+        let mut count = 0;
         while count == 0 && since.elapsed() < FILE_MAX {
             tokio::time::sleep(PAUSE).await;
             for (name, mut bytes) in spared.iter().flat_map(|node| files(&folder(*node))) {

@@ -55,7 +55,8 @@ impl Nemesis<'_> {
             let new = if fault == Fault::TearLog { vec![0; SECTOR] } else { older.to_vec() };
             (at, new, if fault == Fault::TearLog { "a sector of zeros" } else { "a copy of the previous sector" }.to_owned())
         } else {
-            let (at, bit) = (self.draw.below(used as u64) as usize, self.draw.below(8));
+            let at = self.draw.below(used as u64) as usize;
+            let bit = self.draw.below(8);
             (at, vec![bytes[at] ^ 1 << bit], format!("bit {bit} flipped"))
         };
         let changed = bytes[at..at + new.len()] != new[..];

@@ -179,7 +179,8 @@ impl Nemesis<'_> {
 /// Writes until the disk is full. Returns the number of bytes.
 fn fill(path: &Path) -> std::io::Result<u64> {
     let mut file = File::create(path)?;
-    let (mut block, mut total) = (vec![0_u8; 1 << 20], 0);
+    let mut block = vec![0_u8; 1 << 20];
+    let mut total = 0;
     while !block.is_empty() {
         match file.write_all(&block) {
             Ok(()) => total += block.len() as u64,

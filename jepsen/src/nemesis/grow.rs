@@ -19,10 +19,13 @@ pub const SHARDS: u64 = 2;
 /// When a node cannot be added or removed in time.
 pub async fn grow(probes: &Probes, end: Instant) -> anyhow::Result<InjectedFault> {
     let shared = &probes.shared;
-    let (cluster, from, since) = (&shared.cluster, shared.recorder.now(), Instant::now());
+    let cluster = &shared.cluster;
+    let from = shared.recorder.now();
+    let since = Instant::now();
     let change = async {
         reshard(cluster, 1, SHARDS).await?;
-        let (took, mut note) = (since.elapsed(), format!("{SHARDS} shards after {:.0} s", since.elapsed().as_secs_f64()));
+        let took = since.elapsed();
+        let mut note = format!("{SHARDS} shards after {:.0} s", since.elapsed().as_secs_f64());
         if Instant::now() + took < end {
             reshard(cluster, SHARDS, 1).await?;
             note = format!("{note}, and back after {:.0} s", since.elapsed().as_secs_f64());

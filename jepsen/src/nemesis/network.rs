@@ -23,7 +23,8 @@ impl Nemesis<'_> {
     /// The directed links that a partition cuts.
     fn cuts(&mut self, fault: Fault, victim: u64) -> Vec<(u64, u64)> {
         let mut nodes = self.cluster.nodes();
-        let (count, all) = (nodes.len(), nodes.clone());
+        let count = nodes.len();
+        let all = nodes.clone();
         self.draw.shuffle(&mut nodes);
         match fault {
             Fault::Halves => {

@@ -20,11 +20,13 @@ const PAUSE: Duration = Duration::from_millis(100);
 impl Nemesis<'_> {
     /// Kills all nodes of the victim's shard, or separates them from the other nodes.
     pub(super) async fn lose_shard(&mut self, fault: Fault, victim: u64) -> anyhow::Result<Effect> {
-        let (shard, members) = (self.cluster.shard(victim), self.surviving_members());
+        let shard = self.cluster.shard(victim);
+        let members = self.surviving_members();
         // Nothing is promised about a node that is still starting when half of the cluster goes away.
         self.cluster.wait_ready(&members).await?;
         let (victims, others): (Vec<u64>, Vec<u64>) = members.into_iter().partition(|node| self.cluster.shard(*node) == shard);
-        let (before, http) = (self.cluster.network.affected_count(), Http::new()?);
+        let before = self.cluster.network.affected_count();
+        let http = Http::new()?;
         match fault {
             Fault::KillShard => victims.iter().for_each(|node| self.cluster.kill(*node)),
             _ => between(&victims, &others).into_iter().for_each(|(from, to)| self.cluster.network.set(from, to, CUT)),
@@ -43,8 +45,10 @@ impl Nemesis<'_> {
 
     /// Reads a page at a node until it has the promised status or the time is over, and records the last status.
     async fn read_in_outage(&self, http: &Http, node: u64, page: Page, is_event_down: bool) {
-        let (process, since) = (self.shared.next_process(), Instant::now());
-        let (base, path) = (self.cluster.url(node), page.path(self.event));
+        let process = self.shared.next_process();
+        let since = Instant::now();
+        let base = self.cluster.url(node);
+        let path = page.path(self.event);
         let asked = json!({"node": node, "path": path, "promised": page.promised_status(is_event_down)});
         self.recorder.note(process, Kind::Invoke, OUTAGE_READ, asked.clone(), Details::default());
         loop {

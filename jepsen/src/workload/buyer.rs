@@ -98,7 +98,9 @@ impl Buyer {
     pub async fn write(&mut self, write: Write, value: impl Fn(&Reply) -> Result<Value, (String, Value)>) -> Outcome {
         let shared = self.shared.clone();
         shared.recorder.note(self.process, Kind::Invoke, write.f, write.asked.clone(), Details::default());
-        let (since, mut unknown, mut last) = (Instant::now(), false, String::new());
+        let since = Instant::now();
+        let mut unknown = false;
+        let mut last = String::new();
         while since.elapsed() < RETRY_TIMEOUT {
             let node = *self.draw.pick(&shared.cluster.nodes());
             match self.send(&write, node).await {
@@ -112,7 +114,10 @@ impl Buyer {
                     break;
                 }
                 CallResult::Again(why) => last = why,
-                CallResult::Unknown(why) => (unknown, last) = (true, why),
+                CallResult::Unknown(why) => {
+                    unknown = true;
+                    last = why;
+                }
             }
             tokio::time::sleep(Duration::from_millis(20 + self.draw.below(150))).await;
         }
@@ -135,9 +140,13 @@ impl Buyer {
         within: Option<Duration>,
         value: impl Fn(&Write, &Reply) -> Result<Value, (String, Value)>,
     ) -> Outcome {
-        let (shared, f, base) = (self.shared.clone(), write.f, self.shared.cluster.url(node));
+        let shared = self.shared.clone();
+        let f = write.f;
+        let base = self.shared.cluster.url(node);
         shared.recorder.note(self.process, Kind::Invoke, f, write.asked.clone(), Details::default());
-        let (token, pass, body) = (Some(write.token.as_str()), write.pass.as_deref(), (!write.body.is_null()).then_some(&write.body));
+        let token = Some(write.token.as_str());
+        let pass = write.pass.as_deref();
+        let body = (!write.body.is_null()).then_some(&write.body);
         let method = write.method.clone();
         let request = Request { method, base: &base, path: &write.path, token, pass, body, within, ..Request::default() };
         let details = |error: String| Details { node: Some(node), error: Some(error), position: None };
@@ -213,7 +222,9 @@ impl Buyer {
         let Read { f, asked, path, token, absent } = read;
         let shared = self.shared.clone();
         shared.recorder.note(self.process, Kind::Invoke, f, asked, Details::default());
-        let (mut reply, mut error, mut node) = (None, None, 0);
+        let mut reply = None;
+        let mut error = None;
+        let mut node = 0;
         for at in nodes {
             node = *at;
             let base = shared.cluster.url(node);
@@ -263,9 +274,13 @@ impl Shared {
 
     async fn send(&self, write: &Write, node: u64) -> CallResult {
         let base = self.cluster.url(node);
-        let (token, key) = (Some(write.token.as_str()), Some(write.key.as_str()));
+        let token = Some(write.token.as_str());
+        let key = Some(write.key.as_str());
         let body = (write.method != Method::DELETE).then_some(&write.body);
-        let (method, path, if_match, pass) = (write.method.clone(), write.path.as_str(), write.if_match, write.pass.as_deref());
+        let method = write.method.clone();
+        let path = write.path.as_str();
+        let if_match = write.if_match;
+        let pass = write.pass.as_deref();
         self.http.send(&Request { method, base: &base, path, token, key, pass, body, if_match, within: None }).await
     }
 
@@ -290,8 +305,10 @@ impl Shared {
         let open = std::mem::take(&mut *self.open.lock().unwrap_or_else(PoisonError::into_inner));
         let mut left = 0;
         for UnresolvedWrite { process, write } in open {
-            let (since, mut turn) = (Instant::now(), 0);
-            let (mut node, mut reply) = (0, None);
+            let since = Instant::now();
+            let mut turn = 0;
+            let mut node = 0;
+            let mut reply = None;
             while reply.is_none() && since.elapsed() < RESOLVE {
                 let nodes = self.cluster.nodes();
                 node = nodes[turn % nodes.len()];

@@ -55,7 +55,8 @@ impl MapCopy {
                 Ok(Effect::Up)
             }
             Some("delta") => {
-                let (prev, rev) = (message["prev"].as_u64(), message["rev"].as_u64().context("a delta without a revision")?);
+                let prev = message["prev"].as_u64();
+                let rev = message["rev"].as_u64().context("a delta without a revision")?;
                 if prev != Some(self.rev) || rev < self.rev {
                     return Ok(Effect::Gap);
                 }

@@ -46,7 +46,8 @@ impl Maps {
 
     async fn go(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) {
         let mut buyer = Buyer::new(&shared, Draw::of(habits.seed, "client", number), habits.copies);
-        let (since, mut turn) = (Instant::now(), 0);
+        let since = Instant::now();
+        let mut turn = 0;
         while !habits.stop.load(Relaxed) {
             turn += 1;
             let event = self.hall.on_sale(since.elapsed());
@@ -62,7 +63,8 @@ impl Maps {
 
     /// Watches an event at one node for a while, starting with this watcher's copy.
     async fn watch(&self, buyer: &mut Buyer, event: usize, number: u64, habits: &Behaviour) {
-        let (shared, mut map) = (buyer.shared.clone(), self.cursor(number, event));
+        let shared = buyer.shared.clone();
+        let mut map = self.cursor(number, event);
         let node = *buyer.draw.pick(&shared.cluster.nodes());
         let until = tokio::time::Instant::now() + STAY / 4 + Duration::from_millis(buyer.draw.below(STAY.as_millis() as u64));
         let by_socket = buyer.draw.chance(50);
@@ -96,7 +98,8 @@ impl Maps {
 
     /// Continues a watcher's copy until it matches the ledger. Records the final copy and the ledger's state.
     async fn catch_up(&self, shared: &Shared, node: u64, (number, event): (u64, usize)) -> anyhow::Result<()> {
-        let (process, since) = (shared.next_process(), Instant::now());
+        let process = shared.next_process();
+        let since = Instant::now();
         let mut map = self.cursor(number, event);
         let path = format!("/event/{}/seat?consistency=linearizable", self.hall.events[event]);
         let mut frames: Option<Frames> = None;

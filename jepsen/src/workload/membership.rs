@@ -40,7 +40,8 @@ impl Work for Members {
 
 /// Waits until the registry is correct or the time is over, and records it for [`members::check`].
 pub async fn record_registry(shared: &Shared) {
-    let (process, since) = (shared.next_process(), Instant::now());
+    let process = shared.next_process();
+    let since = Instant::now();
     let mut seen = registry(shared).await;
     while !members::violations(&seen).is_empty() && since.elapsed() < SETTLE {
         tokio::time::sleep(Duration::from_millis(200)).await;
@@ -52,7 +53,8 @@ pub async fn record_registry(shared: &Shared) {
 
 /// The expected members with their shards, and every member's view of the registry.
 async fn registry(shared: &Shared) -> Value {
-    let (mut expected, mut views) = (Vec::new(), Vec::new());
+    let mut expected = Vec::new();
+    let mut views = Vec::new();
     for node in shared.cluster.nodes() {
         let list = shared.cluster.get_as_operator(node, "/cluster/member").await.unwrap_or_default();
         expected.push(json!({"node": node, "shard": shared.cluster.shard(node).to_string()}));

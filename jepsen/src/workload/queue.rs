@@ -130,7 +130,8 @@ impl Queues {
         for event in &hall.events {
             wait_until_on_sale(shared, event).await?;
         }
-        let (begun, mut queues) = (Instant::now(), Vec::new());
+        let begun = Instant::now();
+        let mut queues = Vec::new();
         for (number, event) in (1..).zip(&hall.events) {
             let closes = begun + Duration::from_secs((number * period_s).min(time_s));
             queues.push(Queue::create(shared, &hall.coordinator, event, closes).await?);
@@ -162,7 +163,8 @@ impl Queues {
 
     /// Somebody new joins: most of them early, and some late.
     async fn join_as_new(&self, client: &mut Client, name: String) {
-        let (now, draw) = (Instant::now(), &mut client.buyer.draw);
+        let now = Instant::now();
+        let draw = &mut client.buyer.draw;
         let early = self.queues.iter().position(|queue| now < queue.closes);
         let late: Vec<usize> = (0..self.queues.len()).filter(|event| self.is_drawn(*event)).collect();
         let event = match early {
@@ -248,9 +250,11 @@ impl Queues {
     /// Proves who a person is, and returns the request that needs the proof. They can do that at any time and get the same pass.
     async fn prove(&self, client: &mut Client, f: &'static str, fan: &Fan) -> Option<Write> {
         let node = *client.nodes(1).first()?;
-        let (queue, token) = (&self.queues[fan.event], &client.me.token);
+        let queue = &self.queues[fan.event];
+        let token = &client.me.token;
         let write = |f: &'static str, asked: Value, path: String, body: Value, pass: Option<String>| {
-            let (method, token) = (Method::POST, token.clone());
+            let method = Method::POST;
+            let token = token.clone();
             Write { f, asked, method, path, key: String::new(), body, token, if_match: None, pass }
         };
         let proof = json!({"partner": {"name": fan.name, "signature": hex(&hmac(&queue.key, fan.name.as_bytes()))}});
@@ -277,7 +281,8 @@ impl Queues {
     async fn enter(&self, client: &mut Client, fan: &Fan) -> EnterResult {
         let Some(enter) = self.prove(client, "enter", fan).await else { return EnterResult::NotYet };
         let count = if client.buyer.draw.chance(25) { 3 } else { 1 };
-        let (nodes, mut turn) = (client.nodes(count), EnterResult::NotYet);
+        let nodes = client.nodes(count);
+        let mut turn = EnterResult::NotYet;
         for outcome in client.send(&enter, &nodes).await {
             match outcome {
                 Outcome::Reply(Reply { status: 200, body, .. }) => {
@@ -296,7 +301,8 @@ impl Queues {
 
     /// Waits until a queue is open. Then people come back, and one of them enters. Returns what did not work.
     async fn finish(&self, client: &mut Client, event: usize, nodes: &[u64]) -> anyhow::Result<Option<String>> {
-        let (shared, mut since) = (client.buyer.shared.clone(), Instant::now());
+        let shared = client.buyer.shared.clone();
+        let mut since = Instant::now();
         let path = format!("{}?consistency=linearizable", self.queues[event].path);
         let is_open = loop {
             let state = read(&shared, &path, None).await?.body;
@@ -330,7 +336,8 @@ impl Queues {
             });
         }
         back.sort_by_key(|fan| fan.position);
-        let (since, mut next) = (Instant::now(), if is_open { back.as_slice() } else { &[] });
+        let since = Instant::now();
+        let mut next = if is_open { back.as_slice() } else { &[] };
         while let Some((fan, others)) = next.split_first()
             && since.elapsed() < SETTLE
         {
@@ -346,7 +353,8 @@ impl Queues {
     /// Records everything that is public about a queue, and the join list of each node. Returns the nodes that do not have it.
     async fn record(&self, shared: &Shared, event: usize, nodes: &[u64]) -> anyhow::Result<Vec<u64>> {
         let Queue { path, commitment, .. } = &self.queues[event];
-        let (mut entries, first) = (Vec::new(), format!("{path}/entry?consistency=linearizable&limit=100"));
+        let mut entries = Vec::new();
+        let first = format!("{path}/entry?consistency=linearizable&limit=100");
         let mut next = Some(first.clone());
         while let Some(page) = next.take() {
             let page = read(shared, &page, None).await?.body;
@@ -355,7 +363,8 @@ impl Queues {
         }
         let draw = read(shared, &format!("{path}/draw?consistency=linearizable"), None).await?.body;
         let state = read(shared, &format!("{path}?consistency=linearizable"), None).await?.body;
-        let (mut lists, mut without) = (Vec::new(), Vec::new());
+        let mut lists = Vec::new();
+        let mut without = Vec::new();
         for node in nodes {
             match list(shared, *node, path, state["count"].as_u64().unwrap_or(0)).await {
                 Some(tiles) => lists.push(json!({"node": node, "tiles": tiles})),
@@ -365,7 +374,8 @@ impl Queues {
         if lists.is_empty() {
             return Ok(without);
         }
-        let (process, asked) = (shared.next_process(), json!({"event": event, "commitment": commitment}));
+        let process = shared.next_process();
+        let asked = json!({"event": event, "commitment": commitment});
         let record = json!({"state": state, "draw": draw, "entries": entries, "lists": lists});
         shared.recorder.note(process, Kind::Invoke, "record", asked, Details::default());
         shared.recorder.note(process, Kind::Ok, "record", record, Details::default());
@@ -376,13 +386,15 @@ impl Queues {
 impl Queue {
     /// Gives an event a queue that people can join early until shortly after this time.
     async fn create(shared: &Shared, coordinator: &str, event: &str, closes: Instant) -> anyhow::Result<Self> {
-        let (path, by) = (format!("/event/{event}/queue"), Some(coordinator));
+        let path = format!("/event/{event}/queue");
+        let by = Some(coordinator);
         let closes_in_s = closes.saturating_duration_since(Instant::now()).as_secs() + 2;
         let terms = json!({
             "closes_at": setup::time_in(closes_in_s), "identities": ["partner"], "active_max": 50, "rate_max": 50, "session_s": SESSION_S,
             "spread_s": 0,
         });
-        let (create, key) = (format!("{path}/create"), format!("queue {event}"));
+        let create = format!("{path}/create");
+        let key = format!("queue {event}");
         let created = setup::post_until_definite(&shared.cluster, &shared.http, by, &create, &key, &terms).await?;
         let status = read(shared, &format!("{path}/status"), by).await?;
         let key = status.body["partner_key"].as_str().and_then(hash).context("the queue has no key for partners")?;
@@ -413,7 +425,8 @@ impl Work for Queues {
             let last = self.hall.people.last().context("there are no accounts")?;
             let mut client = Client::new(shared, last, |name| Draw::of(0, name, u64::MAX), 1);
             client.only = Some(nodes.clone());
-            let (mut events, mut failed) = (0..self.queues.len(), None);
+            let mut events = 0..self.queues.len();
+            let mut failed = None;
             while let Some(event) = events.next().filter(|_| failed.is_none()) {
                 failed = self.finish(&mut client, event, &nodes).await?;
             }
@@ -432,7 +445,8 @@ impl Work for Queues {
 
 /// Waits until an event is on sale.
 async fn wait_until_on_sale(shared: &Shared, event: &str) -> anyhow::Result<()> {
-    let (path, since) = (format!("/event/{event}/seat"), Instant::now());
+    let path = format!("/event/{event}/seat");
+    let since = Instant::now();
     loop {
         for node in shared.cluster.nodes() {
             let base = shared.cluster.url(node);
@@ -448,7 +462,9 @@ async fn wait_until_on_sale(shared: &Shared, event: &str) -> anyhow::Result<()> 
 
 /// The tiles of a node's join list. `None` if it does not have them in time.
 async fn list(shared: &Shared, node: u64, queue: &str, count: u64) -> Option<Vec<Value>> {
-    let (base, since, mut tiles) = (shared.cluster.url(node), Instant::now(), Vec::new());
+    let base = shared.cluster.url(node);
+    let since = Instant::now();
+    let mut tiles = Vec::new();
     while (tiles.len() as u64) < count.div_ceil(TILE) {
         let path = format!("{queue}/tile/{}?consistency=linearizable", tiles.len());
         match shared.http.send(&Request { base: &base, path: &path, ..Request::default() }).await {
@@ -464,7 +480,8 @@ async fn list(shared: &Shared, node: u64, queue: &str, count: u64) -> Option<Vec
 
 /// Converts a response into the result for the history.
 fn value(write: &Write, reply: &Reply) -> Result<Value, (String, Value)> {
-    let (code, body) = (reply.code(), &reply.body);
+    let code = reply.code();
+    let body = &reply.body;
     match (write.f, reply.status) {
         ("pass", 200) => Ok(json!({"person": body["person"]})),
         ("join", 200) if body["person"] == write.asked["person"] && body["number"].is_u64() && body["early"].is_boolean() => {

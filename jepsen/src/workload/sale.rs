@@ -85,7 +85,8 @@ pub struct Shop {
 impl Shop {
     /// Puts an event on sale that has enough seats for the run, and lets buyers refund.
     pub async fn open(shared: &Arc<Shared>, plan: &Plan) -> anyhow::Result<Self> {
-        let (cluster, http) = (&shared.cluster, &shared.http);
+        let cluster = &shared.cluster;
+        let http = &shared.http;
         let coordinator = cluster.token("coordinator", None)?;
         // A run lasts until the cluster has grown, however long that takes.
         let wanted = if plan.grows() { u64::MAX } else { (plan.time.as_secs_f64() * plan.rate) as u64 };
@@ -101,7 +102,8 @@ impl Shop {
         let with_errors = CARDS_WITH_ERRORS.into_iter().filter(|_| plan.faults.contains(&Fault::ProviderErrors));
         let cards = CARDS.into_iter().chain(with_errors).collect();
         let past = PastEvents::open(shared, plan, &coordinator, &people).await?;
-        let (provider, books_file) = (Provider::of(cluster)?, plan.store.join("books.json"));
+        let provider = Provider::of(cluster)?;
+        let books_file = plan.store.join("books.json");
         Ok(Self { event, seats, people, coordinator, past, provider, tried: Mutex::default(), cards, books_file })
     }
 
@@ -169,8 +171,10 @@ impl Shop {
 
     /// Compares money, orders, tickets and seats, until nothing is in progress at the provider and both sides agree.
     pub async fn balance(&self, shared: &Arc<Shared>) -> anyhow::Result<Verdict> {
-        let (since, provider) = (Instant::now(), &self.provider);
-        let (ops, files) = (operations(&shared.recorder.records()), self.past.end(shared).await);
+        let since = Instant::now();
+        let provider = &self.provider;
+        let ops = operations(&shared.recorder.records());
+        let files = self.past.end(shared).await;
         loop {
             let is_overdue = since.elapsed() > SETTLE;
             let intents = provider.ledger().await?;
@@ -251,7 +255,8 @@ impl Shop {
             wrong("double_sale", format!("{} valid tickets for {} seats", good.len(), of_tickets.len()));
         }
         for seat in sold.symmetric_difference(&of_tickets).take(5) {
-            let (is_sold, has_ticket) = (sold.contains(seat), of_tickets.contains(seat));
+            let is_sold = sold.contains(seat);
+            let has_ticket = of_tickets.contains(seat);
             wrong("tickets_are_not_the_seats", format!("seat {seat}: sold = {is_sold}, has a valid ticket = {has_ticket}"));
         }
         let paid = books.intents.iter().filter(|intent| intent.captured > 0);

@@ -46,7 +46,8 @@ struct OwnEvent {
 impl Catalog {
     /// Creates a venue and an event.
     pub async fn open(shared: &Shared) -> anyhow::Result<Self> {
-        let (cluster, http) = (&shared.cluster, &shared.http);
+        let cluster = &shared.cluster;
+        let http = &shared.http;
         let coordinator = cluster.token("coordinator", None)?;
         let venue = setup::venue(cluster, http, &coordinator, "Catalog", 4).await?;
         let body = setup::event_body("Firstling", &venue, 0);
@@ -56,7 +57,8 @@ impl Catalog {
 
     async fn go(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) {
         let mut buyer = Buyer::new(&shared, Draw::of(habits.seed, "client", number), habits.copies);
-        let (mut own, mut turn): (Vec<OwnEvent>, u64) = (Vec::new(), 0);
+        let mut own: Vec<OwnEvent> = Vec::new();
+        let mut turn: u64 = 0;
         while !habits.stop.load(Relaxed) {
             turn += 1;
             match buyer.draw.below(100) {
@@ -76,7 +78,8 @@ impl Catalog {
     }
 
     async fn make(&self, buyer: &mut Buyer, name: &str) -> Option<OwnEvent> {
-        let (word, is_draft) = (word(&mut buyer.draw), buyer.draw.chance(60));
+        let word = word(&mut buyer.draw);
+        let is_draft = buyer.draw.chance(60);
         let mut body = setup::event_body(&word, &self.venue, 0);
         body["draft"] = is_draft.into();
         let asked = json!({"word": word, "draft": is_draft});
@@ -90,7 +93,8 @@ impl Catalog {
 
     /// Publishes, renames or cancels an event. Returns whether the outcome is known.
     async fn change(&self, buyer: &mut Buyer, own: &mut OwnEvent, name: &str) -> bool {
-        let (path, asked) = (format!("/event/{}", own.id), json!({"event": own.id}));
+        let path = format!("/event/{}", own.id);
+        let asked = json!({"event": own.id});
         let changed = match buyer.draw.below(10) {
             _ if own.is_over => return true,
             0..4 if own.is_draft => {
@@ -105,7 +109,8 @@ impl Catalog {
             }
             _ => {
                 let word = word(&mut buyer.draw);
-                let (asked, body) = (json!({"event": own.id, "word": word}), json!({"name": word}));
+                let asked = json!({"event": own.id, "word": word});
+                let body = json!({"name": word});
                 // A search may find the new name as soon as the request is sent.
                 self.known.lock().unwrap_or_else(PoisonError::into_inner)[own.place].1.push(word);
                 ask(buyer, self.write("rename", name, asked, Method::PATCH, path, body, Some(own.version))).await
@@ -129,14 +134,16 @@ impl Catalog {
 
     async fn find(&self, buyer: &mut Buyer) {
         let Some((event, word)) = self.random_event(&mut buyer.draw) else { return };
-        let (path, asked) = (format!("/event/search/{word}"), json!({"event": event, "word": word}));
+        let path = format!("/event/search/{word}");
+        let asked = json!({"event": event, "word": word});
         let lookup = Read { f: "search", asked, path: &path, token: None, absent: None };
         let _ = buyer.read_from_any(lookup, |reply| found(&reply.body, &event)).await;
     }
 
     async fn show(&self, buyer: &mut Buyer) {
         let Some((event, _)) = self.random_event(&mut buyer.draw) else { return };
-        let (path, asked) = (format!("/event/{event}"), json!({"event": event}));
+        let path = format!("/event/{event}");
+        let asked = json!({"event": event});
         let lookup = Read { f: "show", asked, path: &path, token: None, absent: Some(json!({"name": null})) };
         let _ = buyer.read_from_any(lookup, |reply| Some(json!({"name": reply.body["name"], "status": reply.body["status"]}))).await;
     }
@@ -161,7 +168,8 @@ impl Catalog {
             let mut views = Vec::new();
             for node in shared.cluster.nodes() {
                 for word in words {
-                    let (base, path) = (shared.cluster.url(node), format!("/event/search/{word}"));
+                    let base = shared.cluster.url(node);
+                    let path = format!("/event/search/{word}");
                     let request = Request { base: &base, path: &path, ..Request::default() };
                     let found = match shared.http.send(&request).await {
                         CallResult::Definite(reply) if reply.status == 200 => found(&reply.body, event),
@@ -194,12 +202,14 @@ impl Work for Catalog {
 
     fn end<'a>(&'a self, shared: &'a Arc<Shared>) -> BoxFuture<'a, anyhow::Result<Verdict>> {
         Box::pin(async move {
-            let (process, since) = (shared.next_process(), Instant::now());
+            let process = shared.next_process();
+            let since = Instant::now();
             let ops = operations(&shared.recorder.records());
             let mut known = self.known.lock().unwrap_or_else(PoisonError::into_inner).clone();
             // Adds events whose creation was acknowledged only at the end.
             for op in ops.iter().filter(|op| op.f == "make" && op.end == Kind::Ok) {
-                let (event, word) = (op.got["event"].as_str().unwrap_or_default(), op.asked["word"].as_str().unwrap_or_default());
+                let event = op.got["event"].as_str().unwrap_or_default();
+                let word = op.asked["word"].as_str().unwrap_or_default();
                 if known.iter().all(|(id, _)| id != event) {
                     known.push((event.to_owned(), vec![word.to_owned()]));
                 }

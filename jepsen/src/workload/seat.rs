@@ -114,7 +114,8 @@ impl Hall {
     async fn sell(self: Arc<Self>, shared: Arc<Shared>, number: u64, habits: Behaviour) {
         let mut buyer = Buyer::new(&shared, Draw::of(habits.seed, "client", number), habits.copies);
         let person = &self.people[number as usize % self.people.len()];
-        let (mut turn, since) = (0, Instant::now());
+        let mut turn = 0;
+        let since = Instant::now();
         while !habits.stop.load(Relaxed) {
             turn += 1;
             let event = self.on_sale(since.elapsed());
@@ -167,7 +168,7 @@ impl Hall {
             if_match: None,
             pass: person.pass.clone(),
         };
-        let asked = json!({"event": event, "seats": seats, "by": person.id});
+        let mut asked = json!({"event": event, "seats": seats, "by": person.id});
         let round = self.rounds.lock().unwrap_or_else(PoisonError::into_inner).get(&event).cloned();
         let hold = write("hold", asked.clone(), Method::POST, path.clone(), json!({"seats": seats, "sale_round": round}));
         let held = match buyer.write(hold.clone(), |reply| value(&hold, reply)).await {
@@ -179,7 +180,7 @@ impl Hall {
             Outcome::Nothing | Outcome::Open => return,
         };
         let id = held["id"].as_str().unwrap_or_default();
-        let (path, mut asked) = (format!("{path}/{id}"), asked);
+        let path = format!("{path}/{id}");
         asked["hold"] = id.into();
         match buyer.draw.below(1000) {
             // The hold is left to expire.
@@ -250,7 +251,10 @@ mod tests {
 
     #[test]
     fn a_refused_hold_must_not_succeed_later() {
-        let (method, path, key, token) = (Method::POST, String::new(), String::new(), String::new());
+        let method = Method::POST;
+        let path = String::new();
+        let key = String::new();
+        let token = String::new();
         let hold = Write { f: "repeat", asked: Value::Null, method, path, key, body: Value::Null, token, if_match: None, pass: None };
         let reply = |status, body| Reply { status, body, position: None, replayed: false };
         let why = |reply: &Reply| value(&hold, reply).expect_err("a repetition has no result").0;

@@ -34,7 +34,8 @@ pub async fn post_until_definite(
     key: &str,
     body: &Value,
 ) -> anyhow::Result<Reply> {
-    let (since, nodes) = (Instant::now(), cluster.nodes());
+    let since = Instant::now();
+    let nodes = cluster.nodes();
     let mut last = String::new();
     let mut turn = 0;
     while since.elapsed() < TIMEOUT {
@@ -64,7 +65,8 @@ pub async fn person(cluster: &Cluster, http: &Http, name: &str) -> anyhow::Resul
 
 /// Confirms an account's e-mail address. Without that, it cannot accept tickets.
 pub async fn confirm(cluster: &Cluster, http: &Http, person: &Person, name: &str) -> anyhow::Result<()> {
-    let (email, by) = (format!("{name}@example.com"), Some(person.token.as_str()));
+    let email = format!("{name}@example.com");
+    let by = Some(person.token.as_str());
     let asked = json!({"email": email, "password": "correct horse battery"});
     post_until_definite(cluster, http, by, "/user/email", &format!("ask {name}"), &asked).await?;
     let link = link(cluster, &email).await.with_context(|| format!("no link was mailed to {email}"))?;
@@ -119,7 +121,8 @@ pub fn event_body(name: &str, venue: &str, price: u64) -> Value {
 pub async fn position_of(cluster: &Cluster, event: &str) -> Option<Position> {
     let http = Http::new().ok()?;
     for node in cluster.nodes() {
-        let (base, path) = (cluster.url(node), format!("/event/{event}/seat"));
+        let base = cluster.url(node);
+        let path = format!("/event/{event}/seat");
         let request = Request { base: &base, path: &path, ..Request::default() };
         if let CallResult::Definite(Reply { position: Some(position), .. }) = http.send(&request).await {
             return Some(position);
@@ -139,10 +142,12 @@ pub fn id(reply: &Reply) -> anyhow::Result<String> {
 /// The time in this many seconds, in UTC.
 pub fn time_in(seconds: u64) -> String {
     let then = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs() + seconds;
-    let (days, second) = (then / 86_400, then % 86_400);
+    let days = then / 86_400;
+    let second = then % 86_400;
     // Converts days since 1970 to a date: H. Hinnant, "chrono-compatible low-level date algorithms".
     let shifted = days + 719_468;
-    let (era, day_of_era) = (shifted / 146_097, shifted % 146_097);
+    let era = shifted / 146_097;
+    let day_of_era = shifted % 146_097;
     let year_of_era = (day_of_era - day_of_era / 1460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
     let day_of_year = day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
     let month = (5 * day_of_year + 2) / 153;
@@ -155,7 +160,8 @@ pub fn time_in(seconds: u64) -> String {
 /// A seating plan with one row, in the pretix layout.
 fn plan(seats: u64) -> Value {
     let place = |seat: u64| {
-        let (number, id) = ((seat + 1).to_string(), seat.to_string());
+        let number = (seat + 1).to_string();
+        let id = seat.to_string();
         json!({"seat_number": number, "seat_guid": id, "uuid": id, "position": {"x": seat * 20, "y": 0}, "category": "Standard"})
     };
     let places: Vec<Value> = (0..seats).map(place).collect();

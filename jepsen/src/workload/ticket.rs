@@ -53,7 +53,8 @@ const SECONDS_TO_START: u64 = 12 * 3600;
 impl Tickets {
     /// Puts an event on sale whose doors are open now.
     pub async fn open(shared: &Shared, plan: &Plan) -> anyhow::Result<Self> {
-        let (cluster, http) = (&shared.cluster, &shared.http);
+        let cluster = &shared.cluster;
+        let http = &shared.http;
         let coordinator = cluster.token("coordinator", None)?;
         let seats = ((plan.time.as_secs_f64() * plan.rate / 4.0) as u64).clamp(50, SEATS_MAX);
         let venue = setup::venue(cluster, http, &coordinator, "Open Doors", seats).await?;
@@ -76,7 +77,8 @@ impl Tickets {
         let mut turn = 0;
         while !habits.stop.load(Relaxed) {
             turn += 1;
-            let (name, me) = (format!("{number}-{turn}"), buyer.draw.below(self.people.len() as u64));
+            let name = format!("{number}-{turn}");
+            let me = buyer.draw.below(self.people.len() as u64);
             match self.pick(&mut buyer.draw) {
                 Some(ticket) if !buyer.draw.chance(8) => self.handle(&mut buyer, me, &ticket, &name).await,
                 _ => drop(self.buy(&mut buyer, me, &name).await),
@@ -96,7 +98,8 @@ impl Tickets {
         let path = format!("/event/{}/hold", self.event);
         let best = json!({"best": {"quantity": 1, "split": true}});
         let held = ask(buyer, self.write("hold", me, name, json!({}), Method::POST, path.clone(), best)).await?;
-        let (hold, body) = (held["id"].as_str()?, json!({"payment_method": "pm_test_ok"}));
+        let hold = held["id"].as_str()?;
+        let body = json!({"payment_method": "pm_test_ok"});
         let path = format!("{path}/{hold}/pay");
         let order = ask(buyer, self.write("confirm", me, name, json!({"hold": hold}), Method::POST, path, body)).await?;
         let ticket = order["tickets"][0].as_str()?.to_owned();
@@ -114,13 +117,15 @@ impl Tickets {
     }
 
     async fn handle(&self, buyer: &mut Buyer, me: u64, ticket: &KnownTicket, name: &str) {
-        let (id, count) = (ticket.id.as_str(), self.people.len() as u64);
+        let id = ticket.id.as_str();
+        let count = self.people.len() as u64;
         let path = format!("/user/ticket/{id}/transfer");
         match buyer.draw.below(100) {
             0..35 => self.read_ticket(buyer, me, id).await,
             35..55 => {
                 let to = (me + 1 + buyer.draw.below(count - 1)) % count;
-                let (asked, body) = (json!({"ticket": id, "by": me, "to": to}), json!({"to": format!("guest-{to}@example.com")}));
+                let asked = json!({"ticket": id, "by": me, "to": to});
+                let body = json!({"to": format!("guest-{to}@example.com")});
                 let _ = ask(buyer, self.write("offer", me, name, asked, Method::POST, path, body)).await;
             }
             55..65 => {
@@ -128,7 +133,8 @@ impl Tickets {
                 let _ = ask(buyer, self.write("withdraw", me, name, asked, Method::DELETE, path, Value::Null)).await;
             }
             65..94 => {
-                let (asked, path) = (json!({"ticket": id, "by": me}), format!("/user/transfer/{id}/accept"));
+                let asked = json!({"ticket": id, "by": me});
+                let path = format!("/user/transfer/{id}/accept");
                 let _ = ask(buyer, self.write("accept", me, name, asked, Method::POST, path, json!({}))).await;
             }
             _ if !ticket.codes.is_empty() => {

@@ -32,7 +32,8 @@ impl Account {
 impl AccountLedger {
     pub(super) fn set_role(&mut self, user: UserId, email: Option<&str>, role: Role, actor: UserId, changes: &mut Vec<Change>) -> Outcome {
         let account = self.user(user).filter(|account| email.is_none_or(|email| *account.email == *email));
-        let (old, at) = (account.ok_or_else(|| not_found("user"))?.role, self.now.at);
+        let old = account.ok_or_else(|| not_found("user"))?.role;
+        let at = self.now.at;
         if old == role {
             return Ok(AccountOutcome::Done);
         }
@@ -100,7 +101,8 @@ impl AccountLedger {
         }
         let at = self.now.at;
         let done = self.change(user, changes, |account| {
-            (account.is_suspended, account.demoted_at) = (is_suspended, at);
+            account.is_suspended = is_suspended;
+            account.demoted_at = at;
             Ok(account.end_access(None, at))
         })?;
         let detail = if is_suspended { "suspended" } else { "unsuspended" };

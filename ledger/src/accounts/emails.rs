@@ -52,8 +52,10 @@ impl Account {
     fn move_to(&mut self, email: Arc<str>, at: Timestamp) -> bool {
         let place = self.former_addresses.iter().position(|former| former.email == email);
         self.former_addresses.truncate(place.unwrap_or(usize::MAX));
-        (self.email, self.address_since) = (email, at);
-        (self.moved, self.email_confirmed) = (true, true);
+        self.email = email;
+        self.address_since = at;
+        self.moved = true;
+        self.email_confirmed = true;
         // Links to set the password were mailed to the previous address.
         self.resets.clear();
         place.is_some()

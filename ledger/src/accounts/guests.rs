@@ -158,7 +158,8 @@ impl AccountLedger {
     /// Updates the indexes of guests after an account or its orders and tickets changed.
     pub(super) fn index_guest(&mut self, user: UserId) {
         let Some(account) = self.accounts.get(&user) else { return };
-        let (key, guest) = ((account.opened, user), account.role == Role::Guest);
+        let key = (account.opened, user);
+        let guest = account.role == Role::Guest;
         let email = Arc::clone(&account.email);
         self.index_buyer(&email, user, self.is_buyer(user));
         if guest && !self.holdings.contains(&user) {

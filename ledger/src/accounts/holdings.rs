@@ -171,7 +171,8 @@ impl AccountLedger {
         if minicbor::len(record) != bytes.len() {
             return Err(CodecError::unknown("a field of a purchase"));
         }
-        let (user, (packed, has_offer)) = (record.0, Packed::read(record.1)?);
+        let user = record.0;
+        let (packed, has_offer) = Packed::read(record.1)?;
         if has_offer {
             self.offers.extend(packed.unpack(user).tickets.iter().filter_map(offer_key));
         }

@@ -36,7 +36,8 @@ impl AccountLedger {
         match command {
             KeyCommand::Create { request, key, name, secret, scopes, expires_at } => {
                 self.run_once(request.creates(user.slot()), check::key(name, *scopes), |ledger| {
-                    let (id, at) = (*key, ledger.now.at);
+                    let id = *key;
+                    let at = ledger.now.at;
                     let new = Key { id, name: name.clone(), secret: *secret, scopes: *scopes, created_at: at, expires_at: *expires_at };
                     let made = ledger.change(user, changes, |account| add(account, new, at))?;
                     ledger.add_audit_entry(user, Some(user), AuditAction::KeyCreated, text(id), name);

@@ -250,7 +250,8 @@ impl AccountLedger {
             AccountCommand::Register { request, user, email, name, password_hash, role } => {
                 let well_formed = check::register(email, name, password_hash).and_then(|()| check::not_guest(*role));
                 self.run_once(request.changes(user.slot()), well_formed, |ledger| {
-                    let (email, name) = (Arc::from(email.as_str()), name.clone());
+                    let email = Arc::from(email.as_str());
+                    let name = name.clone();
                     ledger.register(Account::new(*user, email, name, password_hash.clone(), *role, ledger.now), changes)
                 })
             }
@@ -327,7 +328,8 @@ impl Machine for AccountLedger {
                 let reply = self.execute(&asked.command, changes);
                 self.asked_from.clear();
                 if let (AccountCommand::Erasure { user, .. }, AccountOutcome::Done) = (&*asked.command, &reply.outcome) {
-                    let (trail, guest) = (self.audit.get_mut(Trail::Done), format!("{user}"));
+                    let trail = self.audit.get_mut(Trail::Done);
+                    let guest = format!("{user}");
                     trail.push(self.now.at, Some(asked.actor), AuditAction::AccountErased, &guest, "started by an admin", &asked.address);
                 }
                 reply

@@ -252,7 +252,8 @@ impl AccountLedger {
             return;
         }
         let before = old.and_then(|old| old.offer.clone());
-        let (user, event) = (new.user, Some(new.event));
+        let user = new.user;
+        let event = Some(new.event);
         if old.is_some_and(|old| !old.moved && !old.void) && !new.moved && !new.void && new.offer.is_none() {
             self.queue(Notice { user, event, news: NoticeKind::NewCode(new.id), to: None });
         }
@@ -331,7 +332,8 @@ impl AccountLedger {
 
     /// Who gets an announcement: one ticket holder for each e-mail address, which several guests may share. Scans all purchases.
     pub fn recipients_of(&self, event: EventId) -> BTreeSet<UserId> {
-        let (mut users, mut seen) = (self.holders_of(event), BTreeSet::new());
+        let mut users = self.holders_of(event);
+        let mut seen = BTreeSet::new();
         users.retain(|user| self.user(*user).is_some_and(|account| !account.email.is_empty() && seen.insert(&*account.email)));
         users
     }

@@ -135,8 +135,10 @@ impl Purchase {
         let tickets = self.tickets.iter().map(|ticket| {
             let TicketRecord { epoch, seat, area, level, price, void, moved, ticket_type, .. } = *ticket;
             let section = (core::mem::replace(&mut previous, &ticket.section) != ticket.section).then_some(ticket.section.as_str());
-            let (ordinal, offer) = (order_of(ticket.id).1, ticket.offer.clone());
-            let (row, seat_name) = (ticket.row.as_str(), ticket.seat_name.as_str());
+            let ordinal = order_of(ticket.id).1;
+            let offer = ticket.offer.clone();
+            let row = ticket.row.as_str();
+            let seat_name = ticket.seat_name.as_str();
             TicketFields { ordinal, epoch, seat, area, section, row, seat_name, level, price, void, moved, offer, ticket_type }
         });
         Some(Packed(codec::record(&Fields { id, event, currency, confirmed_at, order, tickets: tickets.collect() }).into()))
@@ -239,7 +241,8 @@ mod tests {
 
     /// An order of adjacent seats in a stadium.
     fn purchase(id: OrderId, event: EventId, count: u16) -> Purchase {
-        let (currency, confirmed_at) = (Currency::parse("EUR").unwrap(), Timestamp(1_790_000_000_000_000));
+        let currency = Currency::parse("EUR").unwrap();
+        let confirmed_at = Timestamp(1_790_000_000_000_000);
         let ticket = |ordinal: u16| TicketRecord {
             id: TicketId::of_order(id, ordinal),
             epoch: 1,
@@ -260,8 +263,14 @@ mod tests {
             offer: None,
             ticket_type: None,
         };
-        let (total, tickets, state) = (12_500 * u64::from(count), count.into(), OrderState::Confirmed);
-        let (revision, discount, refunded, receipt, tax) = (1, 0, 0, Receipt { prefix: 1 << 25, serial: 20_000 }, TaxRate(190_000));
+        let total = 12_500 * u64::from(count);
+        let tickets = count.into();
+        let state = OrderState::Confirmed;
+        let revision = 1;
+        let discount = 0;
+        let refunded = 0;
+        let receipt = Receipt { prefix: 1 << 25, serial: 20_000 };
+        let tax = TaxRate(190_000);
         let order = OrderRecord {
             id,
             revision,
@@ -291,31 +300,34 @@ mod tests {
     }
 
     proptest! {
-        #[test]
-        fn a_purchase_unpacks_to_the_records_that_were_packed(
-            ids in any::<(u128, u128)>(),
-            amounts in proptest::option::of(any::<(u32, [u64; 4])>()),
-            tickets in proptest::collection::vec(
-                (any::<(u32, Option<u32>, Option<u16>, u16, u64, [bool; 3])>(), "[ab]?", ".{0,30}", proptest::option::of(".{0,9}")),
-                1..6,
-            ),
-        ) {
-            let (id, event) = (OrderId(ids.0 & !0xffff), EventId(ids.1));
-            let mut purchase = purchase(id, event, tickets.len() as u16);
-            purchase.order = purchase.order.zip(amounts).map(|(order, (revision, [total, discount, refunded, serial]))| {
-                let receipt = Receipt { serial, ..order.receipt };
-                OrderRecord { revision, total, discount, refunded, receipt, state: OrderState::PartiallyRefunded, ..order }
-            });
-            for (ticket, (numbers, section, row, to)) in purchase.tickets.iter_mut().zip(tickets) {
-                let (epoch, seat, area, level, price, [void, moved, is_silent]) = numbers;
-                let (seat, area, level) = (seat.map(SeatIndex), area.map(AreaIndex), LevelIndex(level));
-                let offer = to.map(|to: String| TicketOffer { to, until: Timestamp(price), is_silent });
-                *ticket = TicketRecord { epoch, seat, area, level, price, void, moved, section, row, offer, ..ticket.clone() };
+            #[test]
+            fn a_purchase_unpacks_to_the_records_that_were_packed(
+                ids in any::<(u128, u128)>(),
+                amounts in proptest::option::of(any::<(u32, [u64; 4])>()),
+                tickets in proptest::collection::vec(
+                    (any::<(u32, Option<u32>, Option<u16>, u16, u64, [bool; 3])>(), "[ab]?", ".{0,30}", proptest::option::of(".{0,9}")),
+                    1..6,
+                ),
+            ) {
+                let id = OrderId(ids.0 & !0xffff);
+    let event = EventId(ids.1);
+                let mut purchase = purchase(id, event, tickets.len() as u16);
+                purchase.order = purchase.order.zip(amounts).map(|(order, (revision, [total, discount, refunded, serial]))| {
+                    let receipt = Receipt { serial, ..order.receipt };
+                    OrderRecord { revision, total, discount, refunded, receipt, state: OrderState::PartiallyRefunded, ..order }
+                });
+                for (ticket, (numbers, section, row, to)) in purchase.tickets.iter_mut().zip(tickets) {
+                    let (epoch, seat, area, level, price, [void, moved, is_silent]) = numbers;
+                    let seat = seat.map(SeatIndex);
+    let area = area.map(AreaIndex);
+    let level = LevelIndex(level);
+                    let offer = to.map(|to: String| TicketOffer { to, until: Timestamp(price), is_silent });
+                    *ticket = TicketRecord { epoch, seat, area, level, price, void, moved, section, row, offer, ..ticket.clone() };
+                }
+                let packed = purchase.pack().unwrap();
+                let has_offer = purchase.tickets.iter().any(|ticket| ticket.offer.is_some());
+                prop_assert_eq!(Packed::read(packed.bytes()), Ok((packed.clone(), has_offer)));
+                prop_assert_eq!((packed.id(), packed.event(), packed.unpack(USER)), (id, event, purchase));
             }
-            let packed = purchase.pack().unwrap();
-            let has_offer = purchase.tickets.iter().any(|ticket| ticket.offer.is_some());
-            prop_assert_eq!(Packed::read(packed.bytes()), Ok((packed.clone(), has_offer)));
-            prop_assert_eq!((packed.id(), packed.event(), packed.unpack(USER)), (id, event, purchase));
         }
-    }
 }

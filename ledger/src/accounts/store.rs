@@ -25,7 +25,9 @@ use crate::time::{Now, Timestamp};
 impl Account {
     /// A new account.
     pub(super) fn new(id: UserId, email: Arc<str>, name: String, password_hash: String, role: Role, now: Now) -> Self {
-        let (sessions, keys, resets) = (Vec::new(), Vec::new(), Vec::new());
+        let sessions = Vec::new();
+        let keys = Vec::new();
+        let resets = Vec::new();
         Self {
             id,
             email,

@@ -75,7 +75,8 @@ fn order(user: u64, id: u64, revision: u64) -> Delivery {
 fn command(line: &Line<'_>, step: u64) -> AccountCommand {
     let number = u128::from(line.number("r", 1000 + step));
     let request = Request { id: RequestId(number), fingerprint: line.number("fingerprint", 1) };
-    let (user, id) = (line.number("user", 0), line.number("id", 0));
+    let user = line.number("user", 0);
+    let id = line.number("id", 0);
     let role = match line.text("role") {
         None | Some("customer") => Role::Customer,
         Some("coordinator") => Role::Coordinator,
@@ -113,8 +114,10 @@ fn words(reply: &Reply<AccountOutcome>) -> String {
 }
 
 fn view(ledger: &AccountLedger, line: &Line<'_>) -> Option<String> {
-    let (user, id) = (UserId(line.number("user", 0).into()), line.number("id", 0));
-    let (limit, after) = (line.number("limit", 100) as usize, line.text("after").map(|text| text.parse::<u64>().unwrap()));
+    let user = UserId(line.number("user", 0).into());
+    let id = line.number("id", 0);
+    let limit = line.number("limit", 100) as usize;
+    let after = line.text("after").map(|text| text.parse::<u64>().unwrap());
     let list = |ids: Vec<u128>| ids.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ");
     let none = || "none".to_string();
     Some(match line.verb {
@@ -236,7 +239,8 @@ fn a_clone_is_frozen() {
 
 #[test]
 fn damage_of_a_snapshot_is_noticed() {
-    let (ledger, mut unnoticed) = (full(), Vec::new());
+    let ledger = full();
+    let mut unnoticed = Vec::new();
     let good = frames(&ledger);
     for (number, frame) in good.iter().enumerate() {
         for place in 0..frame.len() {
@@ -258,7 +262,8 @@ fn full_request_tables_do_not_refuse_accounts() {
     let mut register = |user: u64, email: u64| {
         let email = format!("{email}@example.org");
         let request = Request { id: RequestId(user.into()), fingerprint: 1 };
-        let (name, password_hash) = ("Name".to_string(), "$argon2id$hash".to_string());
+        let name = "Name".to_string();
+        let password_hash = "$argon2id$hash".to_string();
         let command = AccountCommand::Register { request, user: UserId(user.into()), email, name, password_hash, role: Role::Customer };
         words(&ledger.apply(Timestamp(1), &command, &mut vec![]))
     };

@@ -112,7 +112,8 @@ mod tests {
 
     #[test]
     fn guessing_gets_slower_and_is_forgotten_after_a_day() {
-        let (mut log, mut now) = (GuessLog::default(), Steady(DAY_US));
+        let mut log = GuessLog::default();
+        let mut now = Steady(DAY_US);
         let mut tries = 0;
         while now.0 < 2 * DAY_US {
             log.add("ada@example.com", now);

@@ -62,7 +62,13 @@ fn invalid_chunks_are_malformed() {
         ("/total", case(|chunk| chunk.total = 0)),
         ("/total", case(|chunk| chunk.total = BLOB_BYTES_MAX + 1)),
         ("/bytes", case(|chunk| chunk.bytes.clear())),
-        ("/bytes", case(|chunk| (chunk.bytes, chunk.total) = (vec![0; CHUNK_BYTES_MAX + 1], BLOB_BYTES_MAX))),
+        (
+            "/bytes",
+            case(|chunk| {
+                chunk.bytes = vec![0; CHUNK_BYTES_MAX + 1];
+                chunk.total = BLOB_BYTES_MAX;
+            }),
+        ),
         ("/offset", case(|chunk| chunk.offset = u32::MAX)),
     ];
     let mut blobs = Blobs::default();

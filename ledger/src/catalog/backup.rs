@@ -43,7 +43,8 @@ impl CatalogLedger {
             BackupCommand::Activate { incarnation } => {
                 reply_of(match self.backup_status.recovery.as_mut().filter(|recovery| recovery.incarnation == *incarnation) {
                     Some(recovery) if recovery.state == RecoveryState::Standby => {
-                        (recovery.state, recovery.lost_until) = (RecoveryState::Reconciling, self.now.clock);
+                        recovery.state = RecoveryState::Reconciling;
+                        recovery.lost_until = self.now.clock;
                         Ok(CatalogOutcome::Stored { id: recovery.backup.0, version: 1 })
                     }
                     Some(_) => Ok(CatalogOutcome::Done),

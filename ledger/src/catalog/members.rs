@@ -65,8 +65,13 @@ impl CatalogLedger {
     fn add_founders(&mut self, founders: &[Founder]) -> CatalogOutcome {
         if self.members.is_empty() {
             for Founder { node, peer, http, shard } in founders {
-                let (node, peer, http, shard, since) = (*node, peer.clone(), http.clone(), *shard, self.now.at);
-                let (state, level) = (MemberState::Active, self.level);
+                let node = *node;
+                let peer = peer.clone();
+                let http = http.clone();
+                let shard = *shard;
+                let since = self.now.at;
+                let state = MemberState::Active;
+                let level = self.level;
                 self.members.put(Member { node, peer, http, state, since, invitation: None, version: 1, level, shard, is_gone: false });
             }
         }
@@ -88,8 +93,13 @@ impl CatalogLedger {
             )));
         }
         let invitation = Some(Invitation { token, expires_at: self.now.at.plus(ttl) });
-        let (node, state, version, level) = (self.members.next(), MemberState::Invited, 1, Level::FIRST);
-        let (peer, http, since) = (peer.into(), http.into(), self.now.at);
+        let node = self.members.next();
+        let state = MemberState::Invited;
+        let version = 1;
+        let level = Level::FIRST;
+        let peer = peer.into();
+        let http = http.into();
+        let since = self.now.at;
         self.members.put(Member { node, peer, http, state, since, invitation, version, level, shard, is_gone: false });
         Ok(CatalogOutcome::Stored { id: node.into(), version })
     }
@@ -99,12 +109,14 @@ impl CatalogLedger {
         let invited = self.members.all().find(|member| member.invitation.as_ref().is_some_and(is_theirs));
         let invited = invited.ok_or_else(|| not_found("invitation"))?;
         if level < self.level {
-            let (needed, known) = (self.level.0, level.0);
+            let needed = self.level.0;
+            let known = level.0;
             return Err(wrong_state(format!(
                 "the cluster is at feature level {needed}, but this build supports only level {known}: install a newer version"
             )));
         }
-        let (node, known) = (invited.node, Member { level, ..(**invited).clone() });
+        let node = invited.node;
+        let known = Member { level, ..(**invited).clone() };
         self.members.put(known);
         Ok(self.move_member(node, MemberState::Joining))
     }

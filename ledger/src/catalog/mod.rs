@@ -260,7 +260,8 @@ impl CatalogLedger {
 
     fn check_records(&self) -> Result<Accumulator, String> {
         let mut digest = Accumulator::default();
-        let (mut unprovisioned, mut unnotified) = (CowSet::new(), CowSet::new());
+        let mut unprovisioned = CowSet::new();
+        let mut unnotified = CowSet::new();
         self.venues.sorted().into_iter().for_each(|(_, venue)| digest.add(hash_venue(venue)));
         self.performers.sorted().into_iter().for_each(|(_, performer)| digest.add(hash_performer(performer)));
         for (id, event) in self.events.sorted() {

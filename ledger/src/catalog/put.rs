@@ -100,7 +100,9 @@ impl CatalogLedger {
             new.terms.version = new.terms.version.saturating_add((is_public(old) && old.terms != new.terms).into());
             let has_moved = old.starts_at != new.starts_at;
             new.first_start = old.first_start.or((provisioned && has_moved).then_some(old.starts_at));
-            (new.news, new.known_start, new.delivered_terms) = (old.news, old.known_start, old.delivered_terms);
+            new.news = old.news;
+            new.known_start = old.known_start;
+            new.delivered_terms = old.delivered_terms;
             // Back at the start time that buyers were promised, the event is no longer postponed.
             new.previous_start = new.previous_start.filter(|_| new.first_start != Some(new.starts_at));
             let is_to_come = old.expected_end().max(new.expected_end()) > self.now.clock;
@@ -285,7 +287,8 @@ fn check_change(old: &Event, new: &Event) -> Result<(), Rejection> {
         return Err(frozen("/owner", "the owner of an event cannot change"));
     }
     if is_public(old) {
-        let (was, is) = (&old.terms, &new.terms);
+        let was = &old.terms;
+        let is = &new.terms;
         let keeps_types =
             was.ticket_types.iter().map(|one| &one.name).eq(is.ticket_types.iter().map(|one| &one.name).take(was.ticket_types.len()));
         let is_same = SaleTerms { version: was.version, receipt_prefix: was.receipt_prefix, ..is.clone() } == *was;

@@ -54,7 +54,8 @@ fn terms(line: &Line<'_>) -> SaleTerms {
 }
 
 fn free_type(name: &str) -> TicketType {
-    let (name, price) = (name.into(), TypePrice::Fixed(0));
+    let name = name.into();
+    let price = TypePrice::Fixed(0);
     TicketType { name, price, per_order_max: None, is_accompanied: false, gate_note: String::new(), is_active: true }
 }
 
@@ -94,9 +95,11 @@ fn event(line: &Line<'_>) -> Event {
 }
 
 fn command(line: &Line<'_>, step: u64) -> CatalogCommand {
-    let (id, number) = (u128::from(line.number("id", 0)), u128::from(line.number("r", 1000 + step)));
+    let id = u128::from(line.number("id", 0));
+    let number = u128::from(line.number("r", 1000 + step));
     let request = Request { id: RequestId(number), fingerprint: line.number("fingerprint", 1) };
-    let (version, name) = (line.number("v", 0), line.repeated("name", "Name"));
+    let version = line.number("v", 0);
+    let name = line.repeated("name", "Name");
     let hash = |key: &str, default| PlanHash([line.number(key, default) as u8; 32]);
     let summary = |event| SaleSummary {
         event: EventId(event),
@@ -117,7 +120,9 @@ fn command(line: &Line<'_>, step: u64) -> CatalogCommand {
         "venue" => {
             let plan = line.text("plan").map(|_| hash("plan", 1));
             let word = |key, default| line.repeated(key, default);
-            let (city, country, time_zone) = (word("city", "Berlin"), word("country", "DE"), word("zone", "Europe/Berlin"));
+            let city = word("city", "Berlin");
+            let country = word("country", "DE");
+            let time_zone = word("zone", "Europe/Berlin");
             let venue = Venue { id: VenueId(id), name, city, country, time_zone, plan, capacity: 99, version, address: None };
             CatalogCommand::PutVenue { request, venue }
         }
@@ -310,9 +315,11 @@ fn lists_are_in_id_order_and_plans_are_found() {
 #[test]
 fn buyers_can_refund_until_the_doors_open_unless_the_terms_have_an_earlier_deadline() {
     let mut event = full().event(EventId(1)).cloned().unwrap();
-    (event.starts_at, event.first_start) = (Timestamp(500).plus(event.terms.entry.doors_before), None);
+    event.starts_at = Timestamp(500).plus(event.terms.entry.doors_before);
+    event.first_start = None;
     let mut until = |who, deadline: Option<u64>| {
-        (event.terms.refunds.who, event.terms.refunds.until) = (who, deadline.map(Timestamp));
+        event.terms.refunds.who = who;
+        event.terms.refunds.until = deadline.map(Timestamp);
         event.refunds_until(&event.terms.refunds)
     };
     assert_eq!(until(RefundWho::Buyer, None), Some(Timestamp(500)));

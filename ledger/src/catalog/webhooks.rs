@@ -77,12 +77,15 @@ impl CatalogLedger {
             after.iter().for_each(|&place| self.webhooks.put_cursor(begin(new.id, place)));
             return Ok(CatalogOutcome::Stored { id: new.id.0, version });
         };
-        let (url, types) = (new.url.clone(), new.types.clone());
+        let url = new.url.clone();
+        let types = new.types.clone();
         let [disabled_at, unnotified] = [old.disabled_at, old.unnotified].map(|at| at.filter(|_| !new.active));
         if new.active {
             self.clear_failures(new.id);
         }
-        let (event, active, set_at) = (new.event, new.active, self.now.at);
+        let event = new.event;
+        let active = new.active;
+        let set_at = self.now.at;
         self.webhooks.put(Webhook { url, types, event, active, disabled_at, unnotified, version, set_at, ..(*old).clone() });
         Ok(CatalogOutcome::Stored { id: new.id.0, version })
     }
@@ -124,7 +127,8 @@ impl CatalogLedger {
             cursor.failing_since = if fails_on { old.failing_since } else { self.now.at.max(Timestamp(1)) };
             cursor.next_try = next_try;
             if hook.active && self.now.at >= cursor.failing_since.plus(GIVE_UP_AFTER) {
-                let (version, disabled_at) = (hook.version.saturating_add(1), Some(self.now.at));
+                let version = hook.version.saturating_add(1);
+                let disabled_at = Some(self.now.at);
                 self.webhooks.put(Webhook { active: false, disabled_at, unnotified: disabled_at, version, ..(*hook).clone() });
             }
         }
@@ -134,7 +138,8 @@ impl CatalogLedger {
 
 /// A cursor without failures.
 fn begin(webhook: WebhookId, after: ChangeId) -> WebhookCursor {
-    let (failing_since, next_try) = (Timestamp(0), Timestamp(0));
+    let failing_since = Timestamp(0);
+    let next_try = Timestamp(0);
     WebhookCursor { webhook, after, failures: 0, failing_since, next_try, recent: alloc::vec::Vec::new() }
 }
 

@@ -268,7 +268,8 @@ impl Event {
         if self.status != EventStatus::Cancelled {
             self.terms.entry.transfer_until = self.terms.entry.transfer_until.map(moved);
         }
-        (self.starts_at, self.is_undated) = (starts_at, false);
+        self.starts_at = starts_at;
+        self.is_undated = false;
     }
 
     /// Sets how long the event lasts. If it now lasts for more than a day, tickets that admitted once admit on each day.

@@ -170,7 +170,8 @@ impl<K: CowKey + Eq + Clone, V: Clone> CowMap<K, V> {
 
     /// Adds an entry whose key is not in the map. Returns its value.
     fn push(&mut self, hash: u64, key: K, value: V) -> &mut V {
-        let (place, at) = (self.len() / CHUNK, self.len() % CHUNK);
+        let place = self.len() / CHUNK;
+        let at = self.len() % CHUNK;
         if at == 0 {
             // Most maps stay small, so only the chunks after the first are allocated at full size.
             self.chunks.push(Arc::new(if place == 0 { Vec::new() } else { Vec::with_capacity(CHUNK) }));

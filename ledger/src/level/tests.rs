@@ -22,7 +22,8 @@ const BEYOND: Level = Level(HISTORY.len() as u32 + 1);
 /// Raises a state to a level beyond this build, as a newer build would, and checks how this build reacts.
 fn check<M: Machine>(mut ledger: M) {
     assert_eq!(ledger.level(), Level::FIRST);
-    let (before, mut twin) = (ledger.digest(), ledger.clone());
+    let before = ledger.digest();
+    let mut twin = ledger.clone();
     ledger.apply(Timestamp(9), &M::raise(BEYOND), &mut vec![]);
     twin.apply(Timestamp(9), &M::pulse(), &mut vec![]);
     assert_eq!(ledger.level(), BEYOND);

@@ -178,7 +178,8 @@ impl BackupStatus {
             self.asked = None;
         }
         if note.failure.is_empty() {
-            (self.last, self.failed) = (Some(note.clone()), None);
+            self.last = Some(note.clone());
+            self.failed = None;
         } else {
             self.failed = Some(note.clone());
         }

@@ -272,7 +272,9 @@ impl ChangeId {
     /// Parses the text form. Each id has exactly one.
     pub fn parse(text: &str) -> Option<Self> {
         let mut parts = text.strip_prefix("chg_")?.split('_');
-        let (group, index, number) = (parts.next()?, parts.next()?, parts.next()?);
+        let group = parts.next()?;
+        let index = parts.next()?;
+        let number = parts.next()?;
         let id = Self { group: group.parse().ok()?, index: index.parse().ok()?, number: number.parse().ok()? };
         (parts.next().is_none() && crate::ids::text(id) == text).then_some(id)
     }

@@ -82,13 +82,14 @@ mod tests {
     }
 
     proptest! {
-        #[test]
-        fn more_is_never_less(units in 1_u32.., more in 1_u32.., at in any::<u64>(), later in any::<u64>()) {
-            let (at, later) = (Timestamp(at), Timestamp(later));
-            let one = Demand::default().plus(units, at);
-            prop_assert!(one > Demand::default());
-            prop_assert!(one.plus(more, later) >= one);
-            prop_assert!(one.plus(more, later) >= Demand::default().plus(more, later));
+            #[test]
+            fn more_is_never_less(units in 1_u32.., more in 1_u32.., at in any::<u64>(), later in any::<u64>()) {
+                let at = Timestamp(at);
+    let later = Timestamp(later);
+                let one = Demand::default().plus(units, at);
+                prop_assert!(one > Demand::default());
+                prop_assert!(one.plus(more, later) >= one);
+                prop_assert!(one.plus(more, later) >= Demand::default().plus(more, later));
+            }
         }
-    }
 }

@@ -55,7 +55,8 @@ mod tests {
     use alloc::vec;
 
     fn row() -> JournalRow {
-        let (event, user) = (EventId(1 << 100), UserId(7));
+        let event = EventId(1 << 100);
+        let user = UserId(7);
         let changes = vec![
             Change::Seats { event, seats: vec![SeatIndex(0), SeatIndex(700)], from: SeatState::Pinned, state: SeatState::Sold },
             Change::Area { event, area: AreaIndex(2), available: 5, held: 1, sold: 3, before: [6, 0, 3] },

@@ -49,7 +49,8 @@ impl FromStr for Hash {
 
 /// The SHA-256 hash of these parts, one after the other.
 pub fn sha256(parts: &[&[u8]]) -> Hash {
-    let (mut hasher, mut hash) = (Context::new(&SHA256), Hash::default());
+    let mut hasher = Context::new(&SHA256);
+    let mut hash = Hash::default();
     parts.iter().for_each(|part| hasher.update(part));
     hash.0.copy_from_slice(hasher.finish().as_ref());
     hash
@@ -88,7 +89,8 @@ pub fn root(hashes: &[Hash]) -> Hash {
 
 /// The hashes that prove that the one at `place` belongs to the root over `hashes`, from the bottom up. Empty if there is no such place.
 pub fn path(hashes: &[Hash], mut place: usize) -> Vec<Hash> {
-    let (mut rest, mut path) = (hashes, Vec::new());
+    let mut rest = hashes;
+    let mut path = Vec::new();
     while rest.len() > 1 && place < rest.len() {
         let (left, right) = rest.split_at(left_of(rest.len()));
         if place < left.len() {
@@ -106,7 +108,9 @@ pub fn path(hashes: &[Hash], mut place: usize) -> Vec<Hash> {
 
 /// The root of a list of `count` ids in which `leaf` has this number, according to a path; `None` if the path has the wrong length.
 pub fn root_by_path(leaf: Hash, number: u64, count: u64, path: &[Hash]) -> Option<Hash> {
-    let (mut place, mut last, mut hash) = (number, count.checked_sub(1).filter(|&last| number <= last)?, leaf);
+    let mut place = number;
+    let mut last = count.checked_sub(1).filter(|&last| number <= last)?;
+    let mut hash = leaf;
     for &sibling in path {
         if last == 0 {
             return None;
@@ -115,12 +119,14 @@ pub fn root_by_path(leaf: Hash, number: u64, count: u64, path: &[Hash]) -> Optio
             hash = parent(sibling, hash);
             // At the right edge, a subtree moves up until it is a right child.
             while place.is_multiple_of(2) && place != 0 {
-                (place, last) = (place / 2, last / 2);
+                place = place / 2;
+                last = last / 2;
             }
         } else {
             hash = parent(hash, sibling);
         }
-        (place, last) = (place / 2, last / 2);
+        place = place / 2;
+        last = last / 2;
     }
     (last == 0).then_some(hash)
 }
@@ -146,7 +152,8 @@ impl Tree {
 
     /// Adds an id at the end.
     pub fn push(&mut self, person: PersonId) {
-        let (mut hash, mut place) = (leaf(person), self.count % TILE);
+        let mut hash = leaf(person);
+        let mut place = self.count % TILE;
         while place % 2 == 1
             && let Some(left) = self.last.pop()
         {
@@ -181,7 +188,8 @@ impl Tree {
 
     /// Whether the number of hashes fits the number of ids.
     pub(crate) fn is_consistent(&self) -> bool {
-        let (tiles, last) = (self.tiles.len() as u64, self.last.len() as u64);
+        let tiles = self.tiles.len() as u64;
+        let last = self.last.len() as u64;
         tiles == self.count / TILE && last == u64::from((self.count % TILE).count_ones())
     }
 }
@@ -197,7 +205,8 @@ mod tests {
 
     #[test]
     fn the_tree_of_a_growing_list_has_the_root_of_its_leaves() {
-        let (all, mut tree) = (leaves(200), Tree::default());
+        let all = leaves(200);
+        let mut tree = Tree::default();
         for count in 0..all.len() {
             assert_eq!((tree.root(), tree.is_consistent()), (root(&all[..count]), true), "{count} ids");
             tree.push(PersonId(count as u128));
@@ -206,7 +215,8 @@ mod tests {
 
     #[test]
     fn full_tiles_are_kept_and_paths_lead_through_them() {
-        let (count, mut tree) = (TILE + 5, Tree::default());
+        let count = TILE + 5;
+        let mut tree = Tree::default();
         (0..count).for_each(|number| tree.push(PersonId(number.into())));
         let all = leaves(count);
         let tiles: Vec<Hash> = all.chunks(TILE as usize).map(root).collect();
@@ -214,7 +224,8 @@ mod tests {
         assert_eq!([0, 1, 2].map(|tile| tree.tile_root(tile)), [Some(tiles[0]), Some(tiles[1]), None]);
         assert_eq!((tree.root(), root(&tiles)), (root(&all), root(&all)));
         for number in [0, TILE - 1, TILE, count - 1] {
-            let (tile, place) = ((number / TILE) as usize, (number % TILE) as usize);
+            let tile = (number / TILE) as usize;
+            let place = (number % TILE) as usize;
             let within = path(all.chunks(TILE as usize).nth(tile).unwrap(), place);
             let whole = [within, path(&tiles, tile)].concat();
             assert_eq!(root_by_path(all[number as usize], number, count, &whole), Some(tree.root()), "{number}");

@@ -264,7 +264,8 @@ impl Attempt {
     /// Moves a live attempt to another live state. The time in the queue counts against neither the provider nor the buyer.
     pub(crate) fn enter(&mut self, state: AttemptState, now: Steady) {
         if core::mem::replace(&mut self.state, state) == AttemptState::Queued {
-            (self.begun, self.deadline) = (now, now.plus(RESPONSE_TIME));
+            self.begun = now;
+            self.deadline = now.plus(RESPONSE_TIME);
         }
     }
 

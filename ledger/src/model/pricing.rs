@@ -173,7 +173,8 @@ impl Demand {
     /// Calculates one price step. The price rises only if places were sold since the previous step, so holding and releasing seats cannot
     /// raise it.
     pub fn step(&self, price: u64, at: Timestamp, inputs: &Inputs) -> PriceStep {
-        let (share, target) = (inputs.share(), self.target(at));
+        let share = inputs.share();
+        let target = self.target(at);
         let band = i128::from(self.band_bps.min(BPS)) * i128::from(PPM) / i128::from(BPS);
         let mut deviation = (i128::from(share) - i128::from(target)).clamp(-band, band);
         if inputs.capacity == 0 || (deviation > 0 && inputs.sold <= inputs.sold_before) {

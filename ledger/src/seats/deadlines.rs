@@ -158,7 +158,9 @@ mod tests {
 
     #[test]
     fn a_deadline_that_was_set_again_can_be_cancelled_again() {
-        let (first, again, last) = (due(10, 1), due(20, 2), due(30, 3));
+        let first = due(10, 1);
+        let again = due(20, 2);
+        let last = due(30, 3);
         let mut deadlines = Deadlines::default();
         for entry in [first, again, last] {
             deadlines.push(entry);

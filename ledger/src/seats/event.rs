@@ -155,7 +155,8 @@ impl EventSale {
 
     /// Fails unless the sale is open at this time.
     pub(crate) fn check_open(&self, clock: Timestamp) -> Result<(), Rejection> {
-        let (state, opens_at) = (self.head.state, self.terms.opens_at);
+        let state = self.head.state;
+        let opens_at = self.terms.opens_at;
         let is_open = state == SaleState::OnSale && opens_at.is_none_or(|opens_at| opens_at <= clock);
         if is_open { Ok(()) } else { Err(Rejection::SaleNotOpen { state, opens_at }) }
     }
@@ -273,7 +274,8 @@ impl EventSale {
         let seating = &*self.seating;
         self.sections[usize::from(seating.section(seat).0)].shift(from, to, 1);
         self.prices.recount(seating.level(seat), from, to, 1);
-        let (was_free, is_free) = (from == SeatState::Available, to == SeatState::Available);
+        let was_free = from == SeatState::Available;
+        let is_free = to == SeatState::Available;
         if was_free != is_free {
             self.board.set(seating, seat, is_free);
             let free = &mut self.free_by_level[usize::from(seating.level(seat).0)];
@@ -299,7 +301,8 @@ impl EventSale {
 
     /// Rebuilds the invalidated tickets, the board and the counters from the records.
     pub(crate) fn derive(&mut self) {
-        (self.dead, self.revenue) = (CowSet::new(), 0);
+        self.dead = CowSet::new();
+        self.revenue = 0;
         for (_, order) in self.orders.sorted() {
             self.revenue = self.revenue.wrapping_add(order.net());
             order.tickets().filter(|(_, ticket)| ticket.epoch > 1).for_each(|(id, _)| _ = self.dead.insert(id));

@@ -110,7 +110,8 @@ impl SeatLedger {
 impl EventSale {
     /// Recomputes the event's share of the group's digest.
     pub(super) fn recount_digest(&self) -> Accumulator {
-        let (event, mut digest) = (self.id, Accumulator::default());
+        let event = self.id;
+        let mut digest = Accumulator::default();
         digest.add(self.head_hash());
         digest.add(self.round.hash(event));
         (0_u32..).zip(self.cells.iter()).for_each(|(seat, cell)| digest.add(hashes::cell(event, SeatIndex(seat), cell)));
@@ -135,7 +136,8 @@ pub(super) fn check_event(sale: &EventSale, ledger: &SeatLedger) -> Check {
     must!(sale.cells.is_consistent(), "the packed states of the seats do not match their records");
     must!(sale.head.terms_hash == hashes::terms(sale.id, sale.plan_hash, &sale.terms), "the terms changed");
     must!(sale.round.is_possible(ledger.now.steady), "its sale round cannot be {:?}", sale.round);
-    let (orders, mut dead) = (sale.orders.sorted(), sale.dead.iter());
+    let orders = sale.orders.sorted();
+    let mut dead = sale.dead.iter();
     let worn = orders.iter().flat_map(|(_, order)| order.tickets()).filter(|(_, ticket)| ticket.epoch > 1).map(|(id, _)| id);
     must!(worn.eq(dead.by_ref()), "the index of invalidated tickets does not match the tickets");
     // What every seat, area and user should have according to the holds and tickets.
@@ -157,7 +159,8 @@ pub(super) fn check_event(sale: &EventSale, ledger: &SeatLedger) -> Check {
             users.entry(hold.user).or_default().lapses.add(hold.ended_at);
         }
     }
-    let (mut receipts, mut cards) = (BTreeSet::new(), BTreeMap::<u64, u32>::new());
+    let mut receipts = BTreeSet::new();
+    let mut cards = BTreeMap::<u64, u32>::new();
     for (&id, order) in sale.orders.sorted() {
         must!(id == order.id && id.slot() == sale.id.slot(), "order {id} has the wrong key or slot");
         promos::check_order(sale, order).map_err(|what| format!("order {id}: {what}"))?;

@@ -143,7 +143,8 @@ mod tests {
         assert_eq!(cells.set(1_024, Cell::FREE), Some(Cell::new(SeatState::Sold, 8)));
         assert_eq!(cells.set(2_499, Cell::new(SeatState::Blocked, 9)), Some(Cell::FREE));
         let read = |cells: &Cells| [1_023, 1_024, 2_499, 2_500].map(|seat| (cells.get(seat), cells.state(seat)));
-        let (held, free) = ((Some(Cell::new(SeatState::Held, 7)), Some(SeatState::Held)), (Some(Cell::FREE), Some(SeatState::Available)));
+        let held = (Some(Cell::new(SeatState::Held, 7)), Some(SeatState::Held));
+        let free = (Some(Cell::FREE), Some(SeatState::Available));
         let blocked = (Some(Cell::new(SeatState::Blocked, 9)), Some(SeatState::Blocked));
         assert_eq!((read(&cells), read(&frozen)), ([held, free, blocked, (None, None)], [held, free, free, (None, None)]));
         let shared =

@@ -143,7 +143,8 @@ fn finish_event(mut sale: EventSale) -> Result<EventSale, CodecError> {
     sale.derive_promos();
     sale.derive_prices();
     sale.derive_cards();
-    (sale.persons.totals, sale.holding) = (sale.person_totals(), sale.holders_in_queue());
+    sale.persons.totals = sale.person_totals();
+    sale.holding = sale.holders_in_queue();
     Ok(sale)
 }
 
@@ -220,7 +221,8 @@ fn write_event(sale: &EventSale, writer: &mut FrameWriter<'_>) {
 fn read_event(ledger: &SeatLedger, record: EventRecord) -> Result<EventSale, CodecError> {
     let sale = ledger.new_sale(record.event, record.plan, &record.terms);
     let mut sale = sale.map_err(|_| CodecError::broken("an event that does not match its plan"))?;
-    (sale.head.state, sale.head.receipts) = (record.state, record.receipts);
+    sale.head.state = record.state;
+    sale.head.receipts = record.receipts;
     sale.round = record.round;
     sale.waitlist.sales_end = record.sales_end;
     sale.prices = super::booking::prices::PriceBook::default();

@@ -101,7 +101,9 @@ fn pay(number: u128) -> SeatCommand {
 /// Commands that leave records of every kind, in every interesting state.
 fn scenario() -> Vec<SeatCommand> {
     let bytes = encode_plan(&small());
-    let (event, code, reason) = (EVENT, "card_declined".to_string(), "goodwill".to_string());
+    let event = EVENT;
+    let code = "card_declined".to_string();
+    let reason = "goodwill".to_string();
     let order = order_id(1);
     vec![
         SeatCommand::PlanChunk(BlobChunk { hash: PLAN, total: bytes.len() as u32, offset: 0, bytes }),
@@ -148,7 +150,10 @@ fn scenario() -> Vec<SeatCommand> {
 
 /// The last commands of [`scenario`]: every command about money.
 fn money() -> Vec<PaymentCommand> {
-    let (event, order, code, reason) = (EVENT, order_id(1), "gone".to_string(), "goodwill".to_string());
+    let event = EVENT;
+    let order = order_id(1);
+    let code = "gone".to_string();
+    let reason = "goodwill".to_string();
     let attempt = attempt_id(1);
     let given = |number: u128, tickets, amount, actor| PaymentCommand::Refund {
         request: request(number),
@@ -163,7 +168,9 @@ fn money() -> Vec<PaymentCommand> {
         until: None,
         step: 0,
     };
-    let (organiser, action, refund) = (USER, Some("https://pay.example/1".to_string()), Some(RefundId::new(5, SLOT, 201)));
+    let organiser = USER;
+    let action = Some("https://pay.example/1".to_string());
+    let refund = Some(RefundId::new(5, SLOT, 201));
     let report =
         RefundReport { reference: "re_1".into(), refund, tickets: vec![0], amount: 2000, state: RefundState::Done, code: String::new() };
     vec![

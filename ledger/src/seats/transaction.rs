@@ -122,10 +122,12 @@ impl Transaction<'_> {
         let event = self.sale.id;
         let count = self.sale.users.get_or_insert_with(user, UserCount::default);
         self.digest.remove(hashes::user(event, user, *count));
-        let (held, total) = (count.held > 0, count.total());
+        let held = count.held > 0;
+        let total = count.total();
         change(count);
         self.digest.add(hashes::user(event, user, *count));
-        let (holds, is_empty) = (count.held > 0, *count == UserCount::default());
+        let holds = count.held > 0;
+        let is_empty = *count == UserCount::default();
         let change = i64::from(count.total()) - i64::from(total);
         if is_empty {
             self.sale.users.remove(&user);
@@ -142,8 +144,10 @@ impl Transaction<'_> {
 
     /// Stores a new hold. Returns `false` and does nothing if its id is taken. The caller moves its seats and emits the hold.
     pub(crate) fn add_hold(&mut self, hold: Hold) -> bool {
-        let (hash, due) = (hashes::hold(self.sale.id, &hold), Due { at: hold.expires_at, hold: hold.id, event: self.sale.id });
-        let (origin, count) = (hold.origin, hold.items.count());
+        let hash = hashes::hold(self.sale.id, &hold);
+        let due = Due { at: hold.expires_at, hold: hold.id, event: self.sale.id };
+        let origin = hold.origin;
+        let count = hold.items.count();
         let mut added = false;
         self.sale.holds.get_or_insert_with(hold.id, || {
             added = true;
@@ -182,7 +186,9 @@ impl Transaction<'_> {
         if hold.ended_at.0 != 0 {
             self.schedule.ended.push_back(EndedHold { at: hold.ended_at, event, hold: id });
         }
-        let (user, state, is_offer) = (hold.user, hold.state, hold.is_offer);
+        let user = hold.user;
+        let state = hold.state;
+        let is_offer = hold.is_offer;
         self.emit_hold(id, user, state);
         if is_offer {
             self.offer_changed(user, state);
@@ -192,9 +198,13 @@ impl Transaction<'_> {
     /// Ends a live hold: frees everything that it lists, and marks its unpaid order as failed.
     pub(crate) fn end_hold(&mut self, id: HoldId, state: HoldState) {
         let Some(hold) = self.sale.holds.get(&id).filter(|hold| hold.is_live()) else { return };
-        let (items, user, order, origin) = (hold.items.clone(), hold.user, hold.order, hold.origin);
+        let items = hold.items.clone();
+        let user = hold.user;
+        let order = hold.order;
+        let origin = hold.origin;
         let from = if hold.state == HoldState::Paying { SeatState::Pinned } else { SeatState::Held };
-        let (promo, allocation) = (hold.promo.clone(), hold.allocation());
+        let promo = hold.promo.clone();
+        let allocation = hold.allocation();
         let blocked = hold.extras.as_ref().map(|extras| extras.blocked.clone()).unwrap_or_default();
         if let Some(reservation) = hold.reservation() {
             self.move_items(items.as_slice(), from, SeatState::Blocked, Cell::RESERVED.owner());
@@ -239,7 +249,8 @@ impl Transaction<'_> {
         let event = self.sale.id;
         let paid = self.sale.orders.get(&id).map(|order| self.sale.card_use(order)).unwrap_or_default();
         let Some(order) = self.sale.orders.get_mut(&id) else { return };
-        let (before, net) = ((order.state, order.refunded), order.net());
+        let before = (order.state, order.refunded);
+        let net = order.net();
         self.digest.remove(hashes::order(event, order));
         change(order);
         order.record_movements(self.now.at);
@@ -254,7 +265,8 @@ impl Transaction<'_> {
 
     /// Changes an attempt of an order.
     pub(crate) fn change_attempt(&mut self, id: OrderId, attempt: AttemptId, change: impl FnOnce(&mut Attempt)) {
-        let (event, at) = (self.sale.id, self.now.at);
+        let event = self.sale.id;
+        let at = self.now.at;
         let Some(order) = self.sale.orders.get(&id) else { return };
         let Some(place) = order.attempt(attempt) else { return };
         let was_live = order.attempts[place].is_live();

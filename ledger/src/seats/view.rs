@@ -90,7 +90,8 @@ impl SeatLedger {
         let sale = self.event(event)?;
         let order = sale.orders.get(&order)?;
         let attempt = order.attempts.iter().find(|known| known.id == attempt && known.is_open())?.clone();
-        let (total, currency) = (order.total, sale.terms.currency);
+        let total = order.total;
+        let currency = sale.terms.currency;
         let must_cancel = attempt.must_cancel || (attempt.state == AttemptState::Authorized && order.is_fully_refunded());
         Some(OpenAttempt { event, order: order.id, user: order.user, total, currency, attempt, must_cancel })
     }
@@ -109,8 +110,10 @@ impl SeatLedger {
     pub fn open_refund(&self, event: EventId, order: OrderId, refund: RefundId) -> Option<OpenRefund> {
         let sale = self.event(event)?;
         let known = sale.orders.get(&order)?;
-        let (paid, refund) = (known.captured()?, known.refund(refund)?.clone());
-        let (reference, currency) = (paid.reference.clone(), sale.terms.currency);
+        let paid = known.captured()?;
+        let refund = known.refund(refund)?.clone();
+        let reference = paid.reference.clone();
+        let currency = sale.terms.currency;
         Some(OpenRefund { event, order, attempt: paid.id, reference, currency, is_disputed: known.is_disputed(), refund })
     }
 

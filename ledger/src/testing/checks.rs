@@ -81,8 +81,10 @@ pub(crate) fn check_replay<M, S>(steps: Vec<S>, cut: usize, mut next: impl FnMut
 where
     M: Machine<Command: Debug + PartialEq, Outcome: Debug + PartialEq>,
 {
-    let (cut, mut at) = (cut % steps.len(), Timestamp(1_790_000_000_000_000));
-    let (mut ledger, mut others) = (M::default(), Vec::from([M::default()]));
+    let cut = cut % steps.len();
+    let mut at = Timestamp(1_790_000_000_000_000);
+    let mut ledger = M::default();
+    let mut others = Vec::from([M::default()]);
     for (number, step) in steps.into_iter().enumerate() {
         if number == cut {
             others.push(restore(&ledger));
@@ -117,7 +119,8 @@ pub(crate) fn write_seeds(target: &str, name: &str, seeds: Vec<Vec<u8>>) {
     if env::var_os("UPDATE_SEEDS").is_none() {
         return;
     }
-    let (path, key) = (FILE.lock().unwrap(), format!("{target} {name} "));
+    let path = FILE.lock().unwrap();
+    let key = format!("{target} {name} ");
     let old = fs::read_to_string(*path).unwrap();
     let new = key.clone() + &seeds.iter().map(|seed| format!("{}", Hex(seed))).collect::<Vec<_>>().join(" ");
     let mut lines: Vec<&str> = old.lines().filter(|line| !line.starts_with(&key)).chain((!seeds.is_empty()).then_some(&*new)).collect();

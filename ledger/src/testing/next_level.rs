@@ -71,7 +71,8 @@ pub fn upgrade_command(command: SeatCommand) -> SeatCommand {
     if !is_enabled() {
         return command;
     }
-    let (event, seat) = (*event, seats.first().copied().unwrap_or(SeatIndex(0)));
+    let event = *event;
+    let seat = seats.first().copied().unwrap_or(SeatIndex(0));
     match REASONS.iter().position(|known| known == reason) {
         Some(0) => SeatCommand::Next(Next::BlockSeat { event, seat }),
         Some(_) => SeatCommand::Next(Next::BlockAlso { block: Box::new(command), also: SeatIndex(seat.0 + 1) }),

@@ -50,12 +50,16 @@ fn deliver(ledger: &mut SeatLedger) {
 /// Does what the payment worker and the outbox worker do.
 fn settle(ledger: &mut SeatLedger) {
     for open in ledger.open_attempts(0, usize::MAX) {
-        let (event, order, attempt) = (open.event, open.order, open.attempt.id);
+        let event = open.event;
+        let order = open.order;
+        let attempt = open.attempt.id;
         let voided = SeatCommand::Payment(PaymentCommand::Voided { event, order, attempt });
         apply(ledger, &if open.must_cancel { voided } else { SeatCommand::Captured { event, order, attempt } });
     }
     for open in ledger.open_refunds(usize::MAX) {
-        let (refund, amount, state) = (Some(open.refund.id), open.refund.amount, RefundState::Done);
+        let refund = Some(open.refund.id);
+        let amount = open.refund.amount;
+        let state = RefundState::Done;
         let refunds =
             vec![RefundReport { reference: open.refund.id.to_string(), refund, tickets: vec![], amount, state, code: String::new() }];
         apply(
@@ -232,7 +236,8 @@ fn late_pieces_lose_no_refund() {
 #[test]
 fn a_recall_survives_snapshots_repeats_and_gaps() {
     let mut ledger = after(&[]);
-    let (order, file) = (ledger.order(event(), order_id("o1")), archive(&mut ledger));
+    let order = ledger.order(event(), order_id("o1"));
+    let file = archive(&mut ledger);
     assert!(file.pieces.len() > 2);
     send(&mut ledger, &[&file.pieces[..1], &file.pieces[2..], &file.pieces[..1]].concat());
     let mut next_leader = house::through_snapshot(&ledger);
@@ -245,10 +250,12 @@ fn a_recall_survives_snapshots_repeats_and_gaps() {
 #[test]
 fn damaged_content_never_comes_back() {
     let mut ledger = after(&["scan in o1/0 epoch=1 gate=North"]);
-    let (order, file) = (ledger.order(event(), order_id("o1")), archive(&mut ledger));
+    let order = ledger.order(event(), order_id("o1"));
+    let file = archive(&mut ledger);
     let id = ledger.stubs().archived(event()).unwrap().file.id;
     for place in 0..file.content.len() {
-        let (mut ledger, mut bytes) = (ledger.clone(), file.content.clone());
+        let mut ledger = ledger.clone();
+        let mut bytes = file.content.clone();
         bytes[place] ^= 0x11;
         if run(&mut ledger, &ArchiveCommand::Recall { event: event(), file: id, offset: 0, bytes }) != SeatOutcome::Done {
             assert!(ledger.event(event()).is_none() && ledger.stubs().recalls().count() == 0, "byte {place}");
@@ -265,7 +272,8 @@ fn a_file_has_no_address_and_no_words_of_a_buyer() {
     ledger.apply(ledger.at().plus(LONG), &SeatCommand::Pulse, &mut Vec::new());
     settle(&mut ledger);
     let has = |bytes: &[u8], text: &str| bytes.windows(text.len()).any(|part| part == text.as_bytes());
-    let (snapshot, file) = (house::frames(&ledger).concat(), archive(&mut ledger));
+    let snapshot = house::frames(&ledger).concat();
+    let file = archive(&mut ledger);
     for text in ["friend@example.org", "my divorce"] {
         assert!(has(&snapshot, text) && !has(&file.content, text), "{text}");
     }

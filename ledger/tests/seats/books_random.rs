@@ -15,7 +15,8 @@ const DAY_S: u64 = 86_400;
 
 /// The commands of one step. Orders with an even number are sold for cash.
 fn lines(kind: u64, number: u64, pick: u64, step: usize) -> String {
-    let (hold, order) = (format!("hold Floor*3 user=1 id=h{number} promo=ONE"), format!("o{number}"));
+    let hold = format!("hold Floor*3 user=1 id=h{number} promo=ONE");
+    let order = format!("o{number}");
     match kind {
         0..=4 if number.is_multiple_of(2) => format!("{hold} office=yes; sell h{number} cash user=1 to=2"),
         0..=4 => format!("{hold}; pay h{number} user=1 attempt=p{number}; confirm {order} p{number} 2999"),
@@ -35,7 +36,9 @@ fn play(days: Vec<Vec<(u64, u64, u64)>>) -> u32 {
     let terms = crate::terms::changed(house::terms(), "prices=1000,1000 limit=0 keep=333+20 tax=88750".split(' '));
     let mut script = Script::new(house::on_sale(&house::plan("S A=1 | Floor*60/1"), &terms));
     script.run("code ONE fixed=1");
-    let (mut closed, mut receipts, mut archived) = (BTreeMap::new(), BTreeMap::new(), 0);
+    let mut closed = BTreeMap::new();
+    let mut receipts = BTreeMap::new();
+    let mut archived = 0;
     for (today, steps) in (0_u64..).zip(days) {
         script.run(&format!("pulse at={}s", today * DAY_S + 10));
         archived += u32::from(today > 0 && archive_and_recall(&mut script.ledger));

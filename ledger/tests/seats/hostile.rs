@@ -36,12 +36,17 @@ fn of_buyers() -> impl Strategy<Value = SeatCommand> {
         |(kind, (event_id, hold, user, order, attempt), (a, b, c), numbers, text, flag)| {
             let event = if flag { event() } else { EventId(event_id) };
             let request = Request { id: RequestId(user), fingerprint: a };
-            let (hold, user, order, attempt) = (HoldId(hold), UserId(user), OrderId(order), AttemptId(attempt));
+            let hold = HoldId(hold);
+            let user = UserId(user);
+            let order = OrderId(order);
+            let attempt = AttemptId(attempt);
             let seats: Vec<SeatIndex> = numbers.iter().map(|&number| SeatIndex(number as u32)).collect();
             let actor = if flag { Actor::User(user) } else { Actor::System };
             match kind {
                 0 => {
-                    let (hash, total, offset) = (PlanHash([a as u8; 32]), b as u32, c as u32);
+                    let hash = PlanHash([a as u8; 32]);
+                    let total = b as u32;
+                    let offset = c as u32;
                     SeatCommand::PlanChunk(BlobChunk { hash, total, offset, bytes: text.into_bytes() })
                 }
                 1 => SeatCommand::CreateEvent {
@@ -63,7 +68,8 @@ fn of_buyers() -> impl Strategy<Value = SeatCommand> {
                     hold_for(request, event, (hold, user), choice, flag.then_some(b))
                 }
                 5 => {
-                    let (section, max_price) = (flag.then_some(SectionIndex(b as u16)), Some(c));
+                    let section = flag.then_some(SectionIndex(b as u16));
+                    let max_price = Some(c);
                     let choice = Choice::Best { quantity: a as u32, section, max_price, split: flag, accessible: !flag };
                     hold_for(request, event, (hold, user), choice, None)
                 }
@@ -111,7 +117,8 @@ fn hostile_refund(
     flag: bool,
     (a, b, step): (u64, u64, u64),
 ) -> PaymentCommand {
-    let (amount, until) = (flag.then_some(a), Some(Timestamp(b)));
+    let amount = flag.then_some(a);
+    let until = Some(Timestamp(b));
     PaymentCommand::Refund { request, event, order, refund, tickets, amount, actor, reason, block: flag, until, step }
 }
 

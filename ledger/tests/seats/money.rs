@@ -51,7 +51,8 @@ pub fn command(kind: &str, names: &[&str], words: &Words<'_>, request: Request) 
             PaymentCommand::RefundsReported { event, order: order(), refunds, organiser }
         }
         "norefund" => {
-            let (refund, amount) = (refund_of(names[0], names[1]), words.number("amount").unwrap_or(0));
+            let refund = refund_of(names[0], names[1]);
+            let amount = words.number("amount").unwrap_or(0);
             PaymentCommand::RefundRefused { event, order: order(), refund, amount, code: code(), organiser }
         }
         "elsewhere" => {
@@ -64,7 +65,8 @@ pub fn command(kind: &str, names: &[&str], words: &Words<'_>, request: Request) 
         },
         "dispute" => {
             use DisputeState::{Closed, Inquiry, Lost, Open, Won};
-            let (state, amount) = (named([Inquiry, Closed, Open, Lost, Won], names[2]), words.number("amount").unwrap());
+            let state = named([Inquiry, Closed, Open, Lost, Won], names[2]);
+            let amount = words.number("amount").unwrap();
             PaymentCommand::Dispute { event, order: order(), dispute: repeated(names[1]), state, amount, organiser }
         }
         other => panic!("no such command: {other}"),

@@ -42,9 +42,11 @@ proptest! {
         for line in ["hold A1 A2 A3 user=1 id=h1", "pay h1 user=1", "confirm o1 p1 15000", "captured o1 p1"] {
             script.run(line);
         }
-        let (mut at_provider, mut reports) = (Vec::<Made>::new(), vec![report(&[])]);
+        let mut at_provider = Vec::<Made>::new();
+let mut reports = vec![report(&[])];
         for (number, (kind, pick)) in steps.into_iter().enumerate() {
-            let (left, count) = (TOTAL - paid(&at_provider), at_provider.len());
+            let left = TOTAL - paid(&at_provider);
+let count = at_provider.len();
             match kind {
                 0 => drop(script.run(&format!("refund o1 o1/{} staff=9 id=r{number}", pick % 3))),
                 1 => drop(script.run(&format!("refund o1 amount={} staff=9 id=r{number}", order(&script).owed().max(700)))),

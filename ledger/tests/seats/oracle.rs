@@ -48,7 +48,8 @@ impl Row<'_> {
 
     fn cost(&self, plan: &Plan, from: usize, size: usize) -> u64 {
         let one = |seat: &Seat| {
-            let (x, y) = (i64::from(seat.at.x - plan.focal.x), i64::from(seat.at.y - plan.focal.y));
+            let x = i64::from(seat.at.x - plan.focal.x);
+            let y = i64::from(seat.at.y - plan.focal.y);
             let distance = ((x * x + y * y) as f64).sqrt().floor() as u64;
             distance + if seat.kind == SeatKind::Restricted { 1 << 40 } else { 0 }
         };
@@ -86,7 +87,8 @@ fn best(plan: &Plan, rows: &[Row<'_>], size: usize) -> Option<Vec<u32>> {
 
 /// Two halves in neighbouring rows that overlap.
 fn halves(plan: &Plan, rows: &[Row<'_>], size: usize) -> Option<Vec<u32>> {
-    let (large, small) = (size.div_ceil(2), size / 2);
+    let large = size.div_ceil(2);
+    let small = size / 2;
     let mut found: Vec<(u64, Vec<u32>)> = Vec::new();
     let pairs = rows.iter().flat_map(|front| rows.iter().map(move |back| [front, back]));
     for pair in pairs.filter(|[front, back]| front.section == back.section && front.depth + 1 == back.depth) {
@@ -98,7 +100,8 @@ fn halves(plan: &Plan, rows: &[Row<'_>], size: usize) -> Option<Vec<u32>> {
                     if !overlap {
                         continue;
                     }
-                    let (one, two) = (pair[0].first + a as u32, pair[1].first + b as u32);
+                    let one = pair[0].first + a as u32;
+                    let two = pair[1].first + b as u32;
                     let seats = (one..one + front as u32).chain(two..two + back as u32).collect();
                     let cost = pair[0].cost(plan, a, front) + pair[1].cost(plan, b, back);
                     found.push((cost, seats));

@@ -88,7 +88,8 @@ pub fn history(sale: &EventSale, level: LevelIndex) -> String {
 pub fn change(change: &PriceChange) -> String {
     let why = match &change.cause {
         PriceCause::Demand(inputs) => {
-            let (sold, held) = (inputs.sold, inputs.held);
+            let sold = inputs.sold;
+            let held = inputs.held;
             format!("sold={sold}-{} held={held} smooth={} of={}", inputs.sold_before, inputs.smooth(), inputs.capacity)
         }
         PriceCause::TierExhausted { tier, taken } => format!("exhausted tier={tier} taken={taken}"),

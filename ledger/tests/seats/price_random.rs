@@ -39,8 +39,11 @@ fn command() -> impl Strategy<Value = SeatCommand> {
     let small = (0_u64..8, 0_u64..3, 0_u8..7, prop::collection::btree_set(0..SEATS, 1..4), 0_u32..4, any::<bool>());
     let request = (0_u128..400).prop_map(|id| Request { id: RequestId(id), fingerprint: 0 });
     (0_u8..40, small, request).prop_map(|(kind, (hold, user, number, seats, places, flag), request)| {
-        let (event, id, order) = (event(), hold_id(&format!("h{hold}")), order_id(&format!("o{hold}")));
-        let (attempt, owner) = (attempt_id(&format!("p{hold}")), user_id(user));
+        let event = event();
+        let id = hold_id(&format!("h{hold}"));
+        let order = order_id(&format!("o{hold}"));
+        let attempt = attempt_id(&format!("p{hold}"));
+        let owner = user_id(user);
         let level = LevelIndex(u16::from(number % 2));
         let of_areas = if places == 0 { vec![] } else { vec![(AreaIndex(0), places)] };
         let expect_total = flag.then_some(5000 * seats.len() as u64);
@@ -128,7 +131,8 @@ impl Run {
             }
             SeatCommand::Reprice { level, version, from, .. } => {
                 let view = self.ledger.event(event()).unwrap().price_view(*level).unwrap();
-                (*version, *from) = (view.version + *version, view.price);
+                *version = view.version + *version;
+                *from = view.price;
             }
             _ => (),
         }
@@ -181,7 +185,8 @@ impl Run {
     fn check_orders(&self) -> Result<(), TestCaseError> {
         let sale = self.ledger.event(event()).unwrap();
         for number in 0..8 {
-            let (hold, order) = (sale.hold(hold_id(&format!("h{number}")), self.ledger.now()), sale.order(order_id(&format!("o{number}"))));
+            let hold = sale.hold(hold_id(&format!("h{number}")), self.ledger.now());
+            let order = sale.order(order_id(&format!("o{number}")));
             let Some((hold, view)) = hold.zip(order) else { continue };
             if hold.order == Some(view.order.id) {
                 prop_assert_eq!(hold.total, view.order.total);
@@ -245,7 +250,8 @@ proptest! {
     fn nothing_about_prices_makes_it_panic(
         numbers in any::<(u64, u64, u64, u64)>(), small in any::<(u32, u32, u16, u32)>(), kind in 0_u8..4, reason in "[a-z]{0,300}",
     ) {
-        let ((a, b, c, d), (e, f, level, version)) = (numbers, small);
+        let (a, b, c, d) = numbers;
+let (e, f, level, version) = small;
         let mut ledger = house::on_sale(&house::plan(HOUSE), &house::terms());
         let demand = Demand { floor: a, ceiling: b, step_max: c, interval: Millis(d), gain_bps: e, band_bps: f, ..price::demand() };
         let policy = match kind {
@@ -280,7 +286,8 @@ fn one_account_cannot_push_a_price_with_holds() {
             request += 1;
             Request { id: RequestId(request), fingerprint: 0 }
         };
-        let (event, level) = (event(), LevelIndex(0));
+        let event = event();
+        let level = LevelIndex(0);
         run.step(&(0, SeatCommand::SetSale { request: next(), event, action: SaleAction::Open })).unwrap();
         let mut prices = Vec::new();
         for round in 0_u32..6 {
@@ -298,21 +305,25 @@ fn one_account_cannot_push_a_price_with_holds() {
                 run.step(&(1, hold(next(), 100 + round, 9, &[6, 7, 8, 9, 10, 11]))).unwrap();
             }
             // In each round, one ticket is sold to another account.
-            let (order, attempt) = (order_id(&format!("o{round}")), attempt_id("p1"));
+            let order = order_id(&format!("o{round}"));
+            let attempt = attempt_id("p1");
             run.step(&(1, hold(next(), round, 1, &[round]))).unwrap();
-            let (id, user) = (hold_id(&format!("h{round}")), user_id(1));
+            let id = hold_id(&format!("h{round}"));
+            let user = user_id(1);
             run.step(&(1, SeatCommand::PayBegin { request: next(), event, hold: id, user, order, attempt, method: "tok".into() })).unwrap();
             run.step(&(1, SeatCommand::Confirm { event, order, attempt, authorized: 0, reference: String::new(), card: None })).unwrap();
             run.step(&(10, SeatCommand::Reprice { event, level, version: 0, from: 0 })).unwrap();
             if gamed {
-                let (hold, actor) = (hold_id(&format!("h{}", 100 + round)), Actor::User(user_id(9)));
+                let hold = hold_id(&format!("h{}", 100 + round));
+                let actor = Actor::User(user_id(9));
                 run.step(&(1, SeatCommand::Release { request: next(), event, hold, actor })).unwrap();
             }
             prices.push(run.ledger.event(event).unwrap().prices()[0]);
         }
         prices
     };
-    let (quiet, gamed) = (sold_at(false), sold_at(true));
+    let quiet = sold_at(false);
+    let gamed = sold_at(true);
     assert_eq!(quiet.len(), gamed.len());
     assert!(quiet.iter().any(|&price| price != 5000), "{quiet:?}");
     // The six seats of one account count as two of twelve. So they change the price by at most a sixth of its maximum, times the gain.

@@ -66,7 +66,8 @@ impl Model {
         let terms: SaleTerms = terms::changed(house::terms(), "ttl=2m limit=5 keep=2000+0 type=Child:50% type=Flat:1500".split(' '));
         let mut script = Script::new(house::on_sale(&house::plan(HOUSE), &terms));
         script.run("code FIVE fixed=500 each=2");
-        let (promises, seen) = (Vec::new(), Vec::new());
+        let promises = Vec::new();
+        let seen = Vec::new();
         Self { script, twin: None, promises, prices: [5000, 3000], child_percent: 50, flat_price: 1500, limit: 5, capacity: 8, seen }
     }
 
@@ -117,9 +118,12 @@ impl Model {
     }
 
     fn hold(&mut self, user: u64, a: u64, b: u64) {
-        let (number, places, has_code) = (self.promises.len(), b % 3, b.is_multiple_of(5));
+        let number = self.promises.len();
+        let places = b % 3;
+        let has_code = b.is_multiple_of(5);
         let floor = if places > 0 { format!("Floor*{places}") } else { String::new() };
-        let (office, code) = (if user == SELLER { "office=yes" } else { "" }, if has_code { "promo=FIVE" } else { "" });
+        let office = if user == SELLER { "office=yes" } else { "" };
+        let code = if has_code { "promo=FIVE" } else { "" };
         let line = format!("hold A{} {floor} user={user} id=h{number} {office} {code}", 1 + a % 12);
         let Some(SeatOutcome::Hold(quoted)) = self.run(if user == SELLER { "hold in person" } else { "hold" }, &line) else { return };
         let ticket = |price| Ticket { full_price: price, price, kind: 0, is_void: false, entries: 0 };
@@ -144,7 +148,8 @@ impl Model {
             let full = ticket.full_price;
             let price = [full, full * self.child_percent / 100, self.flat_price.min(full)][kind];
             promise.total = promise.total + price - ticket.price;
-            (ticket.kind, ticket.price) = (kind, price);
+            ticket.kind = kind;
+            ticket.price = price;
         }
         assert_eq!(quoted.total, promise.total, "{line}");
     }
@@ -169,7 +174,8 @@ impl Model {
             }
             Some(SeatOutcome::Confirmed(sold)) => {
                 if user == SELLER {
-                    (promise.user, promise.total) = (b % 3, if tender == "free" { 0 } else { total });
+                    promise.user = b % 3;
+                    promise.total = if tender == "free" { 0 } else { total };
                 }
                 assert_eq!(sold.total, promise.total, "{line}");
                 // A discount is divided among the tickets. Without one, each costs what the buyer was told.
@@ -188,7 +194,8 @@ impl Model {
     fn refund(&mut self, number: usize, ordinal: usize, is_buyer: bool) {
         let promise = &self.promises[number];
         let ordinal = ordinal % promise.tickets.len();
-        let (ticket, policy) = (promise.tickets[ordinal], promise.refunds);
+        let ticket = promise.tickets[ordinal];
+        let policy = promise.refunds;
         let actor = if is_buyer { format!("user={}", promise.user) } else { format!("staff={SELLER}") };
         let line = format!("refund o{number} o{number}/{ordinal} {actor} id=r{ordinal}");
         let Some(SeatOutcome::Voided { refund, .. }) = self.run("refund", &line) else { return };
@@ -220,7 +227,8 @@ impl Model {
         match kind % 16 {
             0..=3 => self.correct_price(a as usize % 2, 1000 + 100 * b),
             4 | 5 => {
-                (self.child_percent, self.flat_price) = (a, 70 * b);
+                self.child_percent = a;
+                self.flat_price = 70 * b;
                 let off = if b.is_multiple_of(7) { ":off" } else { "" };
                 self.run("type prices", &format!("correct type=Child:{a}% type=Flat:{}{off}", self.flat_price)).unwrap();
             }
@@ -261,7 +269,8 @@ impl Model {
                 assert_eq!((order.total, order.refunded), (promise.total, promise.refunded), "o{number}");
             }
             assert!(promise.is_sold || self.hold_info(number).total == promise.total, "h{number} was promised for {}", promise.total);
-            let (now, then) = (sale.terms().refunds, promise.refunds);
+            let now = sale.terms().refunds;
+            let then = promise.refunds;
             assert!(self.live(number) == 0 || is_no_worse(now, then), "h{number} was promised {then:?}, not {now:?}");
         }
         let sold = self.promises.iter().filter(|promise| promise.is_sold);
@@ -287,7 +296,8 @@ fn a_correction_never_changes_what_a_buyer_was_promised() {
     let steps = prop::collection::vec((0_u8..34, 0_usize..48, 0_u64..60, 0_u64..60), 1..160);
     let seen = RefCell::new(BTreeMap::<&str, u32>::new());
     let result = TestRunner::new(config).run(&(steps, any::<prop::sample::Index>()), |(steps, cut)| {
-        let (mut model, cut) = (Model::new(), cut.index(steps.len()));
+        let mut model = Model::new();
+        let cut = cut.index(steps.len());
         for (number, step) in steps.into_iter().enumerate() {
             if number == cut {
                 model.twin.insert(model.script.clone()).ledger = through_snapshot(&model.script.ledger);

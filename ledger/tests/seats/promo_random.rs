@@ -41,7 +41,9 @@ fn action(kind: u8, number: usize, seats: &[u32], places: u32, flag: bool) -> Pr
     match kind {
         0 => PromoAction::Create { code, terms: terms_of(number), currency: None },
         1 if seats.len() > 1 => {
-            let (uses_max, per_user_max, tickets_max) = (Some(seats[1] / 2), flag.then_some(places), Some(seats[1]));
+            let uses_max = Some(seats[1] / 2);
+            let per_user_max = flag.then_some(places);
+            let tickets_max = Some(seats[1]);
             PromoAction::Change { code, active: None, terms: Some(PromoTerms { uses_max, per_user_max, tickets_max, ..terms_of(number) }) }
         }
         1 => PromoAction::Change { code, active: Some(flag || places > 1), terms: None },
@@ -58,8 +60,11 @@ fn command() -> impl Strategy<Value = SeatCommand> {
     let small = (0_u64..7, 0_u64..4, 0_usize..5, prop::collection::btree_set(0..SEATS, 1..4), 0_u32..4, any::<bool>());
     let request = (0_u128..400).prop_map(|id| Request { id: RequestId(id), fingerprint: 0 });
     (0_u8..38, small, request).prop_map(|(kind, (hold, user, number, seats, places, flag), request)| {
-        let (event, id, order) = (event(), hold_id(&format!("h{hold}")), order_id(&format!("o{hold}")));
-        let (attempt, owner) = (attempt_id(&format!("p{hold}")), user_id(user));
+        let event = event();
+        let id = hold_id(&format!("h{hold}"));
+        let order = order_id(&format!("o{hold}"));
+        let attempt = attempt_id(&format!("p{hold}"));
+        let owner = user_id(user);
         let seats: Vec<u32> = seats.into_iter().collect();
         let promo = (number < 4 || flag).then(|| CODES[number].to_string());
         let chosen = |seats: &[u32], areas| Choice::Chosen { seats: seats.iter().copied().map(SeatIndex).collect(), areas };
@@ -142,7 +147,8 @@ impl Run {
     /// Recomputes discounts and refunds from the orders alone.
     fn check_money(&self) -> Result<(), TestCaseError> {
         let sale = self.0.event(event()).unwrap();
-        let (mut uses, mut spent) = ([0_u32; CODES.len()], [0_u64; CODES.len()]);
+        let mut uses = [0_u32; CODES.len()];
+        let mut spent = [0_u64; CODES.len()];
         let mut tickets = [0; CODES.len()];
         for number in 0..7 {
             let Some(view) = sale.order(order_id(&format!("o{number}"))) else { continue };

@@ -51,7 +51,8 @@ fn terms(words: &Words<'_>) -> QueueTerms {
 }
 
 pub fn command(words: &Words<'_>, request: Request) -> QueueCommand {
-    let (event, incarnation) = (event(), words.number("incarnation").unwrap_or(0));
+    let event = event();
+    let incarnation = words.number("incarnation").unwrap_or(0);
     let reason = words.get("reason").map_or_else(|| "because".into(), repeated);
     let control = |action| QueueCommand::Control { request, event, action, reason: reason.clone() };
     let user = || user_id(words.number("user").unwrap());
@@ -59,7 +60,8 @@ pub fn command(words: &Words<'_>, request: Request) -> QueueCommand {
     match words.plain[1] {
         "create" => QueueCommand::Create { request, event, terms: terms(words), commitment: promise(incarnation) },
         "join" => {
-            let (from, many) = (words.number("from").unwrap_or(0), words.number("many").unwrap_or(0));
+            let from = words.number("from").unwrap_or(0);
+            let many = words.number("many").unwrap_or(0);
             QueueCommand::Join { event, people: people().chain((from..from + many).map(|number| PersonId(number.into()))).collect() }
         }
         "close" => QueueCommand::Close { event },
@@ -110,8 +112,12 @@ pub fn command(words: &Words<'_>, request: Request) -> QueueCommand {
 }
 
 pub fn view(queue: &Queue) -> String {
-    let (count, early, distinct) = (queue.list().count(), queue.early(), queue.distinct());
-    let (state, threshold, entered) = (queue.state(), queue.threshold(), queue.entered());
+    let count = queue.list().count();
+    let early = queue.early();
+    let distinct = queue.distinct();
+    let state = queue.state();
+    let threshold = queue.threshold();
+    let entered = queue.entered();
     let moves = queue.closes()[1..].iter().map(|close| format!(" {:?}={}s", close.cause, close.closes_at.since(START).0 / 1000));
     let moves: String = moves.collect();
     format!("{state:?} count={count} early={early} distinct={distinct} threshold={threshold:016x} entered={entered}{moves}")

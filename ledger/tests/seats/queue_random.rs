@@ -47,19 +47,23 @@ fn action() -> impl Strategy<Value = Action> {
     let numbers = (0_u64..9, 0_u64..12, 0_u64..6, 0..SEATS, any::<bool>());
     let request = (0_u128..600).prop_map(|id| Request { id: RequestId(id), fingerprint: 0 });
     (0_u8..40, numbers, request).prop_map(|(kind, (who, number, user, seat, flag), request)| {
-        let (event, person, user) = (event(), PersonId(who.into()), user_id(user));
+        let event = event();
+        let person = PersonId(who.into());
+        let user = user_id(user);
         let control = |action| QueueCommand::Control { request, event, action, reason: String::new() };
         let command = match kind {
             0..=8 => return Action::Step { is_slow: flag && number == 0 },
             9 | 10 => QueueCommand::Join { event, people: (0..=number).map(|more| PersonId((who + more * 5 % 9).into())).collect() },
             11..=17 => {
-                let (proof, origin) = (if seat > 8 { Identity::Partner } else { Identity::Mail }, Some(Origin::new(who % 2, 1)));
+                let proof = if seat > 8 { Identity::Partner } else { Identity::Mail };
+                let origin = Some(Origin::new(who % 2, 1));
                 QueueCommand::Enter { event, person, number: number * if flag { 1 } else { 3 }, user, proof, origin }
             }
             18 => control([QueueAction::Pause, QueueAction::Resume, QueueAction::Bypass(person)][number as usize % 3]),
             19 if number == 0 && flag => control(QueueAction::Drain),
             19 if flag => {
-                let (active_max, rate_max) = ((who > 2).then_some(seat), (who < 6).then_some(number as u32 / 2));
+                let active_max = (who > 2).then_some(seat);
+                let rate_max = (who < 6).then_some(number as u32 / 2);
                 control(QueueAction::Change { active_max, rate_max, closes_at: (seat < 4).then(|| START.plus(Millis::from_secs(number))) })
             }
             19 => control(QueueAction::Resume),
@@ -67,15 +71,18 @@ fn action() -> impl Strategy<Value = Action> {
             20 => return Action::Step { is_slow: true },
             21 => QueueCommand::Draw { event, secret: secret(number), beacon: flag.then_some(Signature([8; 48])), distinct: who },
             34 | 35 => {
-                let (position, quantity) = (flag.then_some(who), 1 + number as u32);
-                let (bounds, person) = (HoldBounds::default(), Some(person));
+                let position = flag.then_some(who);
+                let quantity = 1 + number as u32;
+                let bounds = HoldBounds::default();
+                let person = Some(person);
                 QueueCommand::JoinWaitlist { request, event, user, position, quantity, max_price: None, bounds, person, mailbox: person }
             }
             36 => QueueCommand::LeaveWaitlist { request, event, user },
             37 if flag => QueueCommand::Void { request, event, people: vec![person], reason: String::new() },
             37 | 38 => QueueCommand::Watch { event, term: number },
             39 => {
-                let (seats, action) = (vec![SeatIndex(seat)], if flag { BlockAction::Block } else { BlockAction::Unblock });
+                let seats = vec![SeatIndex(seat)];
+                let action = if flag { BlockAction::Block } else { BlockAction::Unblock };
                 return Action::Send(Box::new(SeatCommand::Block { request, event, seats, action, reason: String::new() }));
             }
             _ => return Action::Send(Box::new(purchase(kind, request, number % 4, seat))),
@@ -86,8 +93,11 @@ fn action() -> impl Strategy<Value = Action> {
 
 /// Each of four users has one hold and one order at a time.
 fn purchase(kind: u8, request: Request, number: u64, seat: u32) -> SeatCommand {
-    let (event, user, attempt) = (event(), user_id(number), attempt_id(&format!("p{number}")));
-    let (hold, order) = (hold_id(&format!("h{number}")), order_id(&format!("o{number}")));
+    let event = event();
+    let user = user_id(number);
+    let attempt = attempt_id(&format!("p{number}"));
+    let hold = hold_id(&format!("h{number}"));
+    let order = order_id(&format!("o{number}"));
     match kind {
         22..=24 => SeatCommand::Hold {
             request,
@@ -127,7 +137,8 @@ impl Run {
 
     /// The command that the leader proposes at this time.
     fn next_step(&self, at: Timestamp, is_slow: bool) -> SeatCommand {
-        let (event, sale) = (event(), self.ledger.event(event()).unwrap());
+        let sale = self.ledger.event(event()).unwrap();
+        let event = event();
         let queue = sale.queue().unwrap();
         let Some(step) = sale.queue_step(at.into()) else { return SeatCommand::Pulse };
         SeatCommand::Queue(match step {
@@ -203,8 +214,10 @@ proptest! {
         actions in prop::collection::vec((prop_oneof![4 => 0_u64..15, 1 => 50_u64..900], action()), 1..200),
         cut in 0.0..1.0_f64,
     ) {
-        let (terms, cut) = (terms(closes, small, beacon), (actions.len() as f64 * cut) as usize);
-        let (mut live, mut other) = (Run::new(&terms), None);
+        let terms = terms(closes, small, beacon);
+let cut = (actions.len() as f64 * cut) as usize;
+        let mut live = Run::new(&terms);
+let mut other = None;
         for (number, action) in actions.iter().enumerate() {
             if number == cut {
                 let ledger = through_snapshot(&live.ledger);
@@ -244,7 +257,9 @@ proptest! {
         };
         let mut ledger = house::on_sale(&house::plan("S A=12"), &house::terms());
         let valid = QueueTerms { identities: vec![Identity::Work], session: Millis::from_secs(10), spread: Millis(0), ..terms.clone() };
-        let (event, person, commitment) = (event(), PersonId(person), Commitment { incarnation: a, hash: Hash([b as u8; 32]) });
+        let event = event();
+let person = PersonId(person);
+let commitment = Commitment { incarnation: a, hash: Hash([b as u8; 32]) };
         for (number, kind) in (1_u128..).zip(kinds) {
             let request = Request { id: RequestId(number), fingerprint: 1 };
             let command = SeatCommand::Queue(match kind {

@@ -30,7 +30,9 @@ fn command() -> impl Strategy<Value = SeatCommand> {
     let small = (0_u64..8, 0_u64..5, 0_u64..6, 0_u32..SEATS, prop::collection::vec(0..SEATS, 1..6), 0_u8..3, any::<bool>());
     let request = (0_u128..200, 0_u64..12).prop_map(|(id, body)| Request { id: RequestId(id), fingerprint: body / 11 });
     (0_u8..39, small, request).prop_map(|(kind, (hold, user, attempt, seat, seats, pick, flag), request)| {
-        let (event, id, order) = (event(), hold_id(&format!("h{hold}")), order_id(&format!("o{hold}")));
+        let event = event();
+        let id = hold_id(&format!("h{hold}"));
+        let order = order_id(&format!("o{hold}"));
         let attempt = attempt_id(&format!("p{attempt}"));
         let user = user_id(user);
         let actor = [Actor::User(user), Actor::Staff(user), Actor::System][usize::from(pick)];
@@ -149,7 +151,8 @@ fn money(
     (order, attempt, actor): (OrderId, AttemptId, Actor),
 ) -> PaymentCommand {
     let event = event();
-    let (refund, organiser) = (refund_id(&format!("r{}", seat % 5)), user_id(9));
+    let refund = refund_id(&format!("r{}", seat % 5));
+    let organiser = user_id(9);
     match kind {
         24 => PaymentCommand::Note {
             event,
@@ -177,7 +180,8 @@ fn money(
         },
         30 => {
             let state = [RefundState::Requested, RefundState::Done, RefundState::Failed][usize::from(pick)];
-            let (reference, refund) = (format!("re_{}", seat % 7), flag.then_some(refund));
+            let reference = format!("re_{}", seat % 7);
+            let refund = flag.then_some(refund);
             let report = RefundReport { reference, refund, tickets: vec![], amount: 1000 * (small % 6), state, code: String::new() };
             PaymentCommand::RefundsReported { event, order, refunds: vec![report], organiser }
         }
@@ -248,7 +252,9 @@ proptest! {
     fn invariants_hold_and_replays_and_snapshots_agree(terms in terms(), entries in entries(160), cut in 0.0..1.0_f64) {
         let cut = (entries.len() as f64 * cut) as usize;
         let mut live = Run::new(&terms);
-        let (mut frozen, mut other, mut said) = (None, None, Vec::new());
+        let mut frozen = None;
+let mut other = None;
+let mut said = Vec::new();
         for (number, entry) in entries.iter().enumerate() {
             if number == cut {
                 frozen = Some((live.ledger.clone(), live.ledger.digest()));

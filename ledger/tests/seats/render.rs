@@ -60,8 +60,12 @@ fn areas(sale: &EventSale, areas: &[(AreaIndex, u32)]) -> Vec<String> {
 pub fn order(view: &OrderView) -> String {
     let order = &view.order;
     let attempts: Vec<String> = order.attempts.iter().map(|one| format!("{}={:?}", attempt_name(one.id), one.state)).collect();
-    let (state, total, refunded, receipt) = (order.state, order.total, order.refunded, order.receipt.serial);
-    let (tickets, attempts) = (view.tickets.len(), attempts.join(" "));
+    let state = order.state;
+    let total = order.total;
+    let refunded = order.refunded;
+    let receipt = order.receipt.serial;
+    let tickets = view.tickets.len();
+    let attempts = attempts.join(" ");
     format!("{state:?} total={total} refunded={refunded} receipt={receipt} tickets={tickets} [{attempts}]")
 }
 
@@ -134,7 +138,8 @@ pub fn session(session: &QueueSession) -> String {
 
 pub fn gates(sale: &EventSale, day_began: Timestamp) -> String {
     let gate = |gate: &Gate| format!("{} in={} out={} refused={}", gate.name, gate.ins, gate.outs, gate.refused);
-    let (inside, admitted) = (sale.inside_since(day_began), sale.admitted());
+    let inside = sale.inside_since(day_began);
+    let admitted = sale.admitted();
     let gates: Vec<String> = sale.gates().iter().map(gate).collect();
     format!("inside={inside} admitted={admitted} {}", gates.join("; "))
 }

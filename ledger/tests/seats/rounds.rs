@@ -92,7 +92,9 @@ impl World {
 
     /// A buyer wants a seat, mostly in the sale round that some node shows.
     fn want(&mut self) {
-        let (request, seat, now) = (self.next_request(), self.rng.u64(..SEATS), Now::from(self.now));
+        let request = self.next_request();
+        let seat = self.rng.u64(..SEATS);
+        let now = Now::from(self.now);
         let names_round = self.rules != Rules::NoRounds && self.rng.u64(..8) > 0;
         let round = self.replica().sale_round(event(), now).filter(|_| names_round);
         let choice = match self.rng.u64(..4) {
@@ -104,9 +106,12 @@ impl World {
 
     /// A copy reaches a node, which decides it or sends it to the log.
     fn arrive_at_node(&mut self) -> Result<(), Contradiction> {
-        let (node, now, number) = (self.replica(), Now::from(self.now), self.rng.usize(..self.holds.len()));
+        let node = self.replica();
+        let now = Now::from(self.now);
+        let number = self.rng.usize(..self.holds.len());
         let Tracked { request, choice, round, .. } = &self.holds[number];
-        let (mut request, mut round) = (*request, *round);
+        let mut request = *request;
+        let mut round = *round;
         match self.rules {
             Rules::NodePicks => round = node.sale_round(event(), now),
             Rules::NoLookup => request.id = RequestId(u128::MAX - 1),
@@ -151,7 +156,8 @@ impl World {
 
     /// Something else happens to the event.
     fn live_on(&mut self) {
-        let (request, event) = (self.next_request(), event());
+        let request = self.next_request();
+        let event = event();
         let command = match self.rng.u64(..12) {
             0..6 => {
                 let held = self.holds.iter().filter(|hold| hold.has_succeeded == Some(true)).map(|hold| hold.hold);
@@ -163,7 +169,8 @@ impl World {
             6 => SeatCommand::SetSale { request, event, action: SaleAction::Pause },
             7 | 8 => SeatCommand::SetSale { request, event, action: SaleAction::Resume },
             number @ (9 | 10) => {
-                let (seats, action) = (vec![SeatIndex(0)], if number == 9 { BlockAction::Block } else { BlockAction::Unblock });
+                let seats = vec![SeatIndex(0)];
+                let action = if number == 9 { BlockAction::Block } else { BlockAction::Unblock };
                 SeatCommand::Block { request, event, seats, action, reason: String::new() }
             }
             _ => return self.crowd(),
@@ -175,7 +182,8 @@ impl World {
     fn crowd(&mut self) {
         let mut held = None;
         for _ in 0..25 {
-            let (request, choice) = (self.next_request(), Choice::Chosen { seats: vec![SeatIndex(1)], areas: vec![] });
+            let request = self.next_request();
+            let choice = Choice::Chosen { seats: vec![SeatIndex(1)], areas: vec![] };
             let hold = HoldId::new(3, SLOT, self.entries);
             if matches!(self.append(&hold_of(request, hold, choice, None)).outcome, SeatOutcome::Hold(_)) {
                 held = Some(hold);

@@ -234,7 +234,8 @@ impl Script {
     }
 
     fn command(&mut self, words: &Words<'_>) -> SeatCommand {
-        let (names, event) = (&words.plain[1..], event());
+        let names = &words.plain[1..];
+        let event = event();
         let request = self.request(words);
         let attempt = |place: usize| attempt_id(names[place]);
         match words.plain[0] {
@@ -260,7 +261,8 @@ impl Script {
                 method: words.get("method").map_or_else(|| "tok".into(), repeated),
             },
             "confirm" => {
-                let (authorized, reference) = (names[2].parse().unwrap(), words.get("ref").map_or_else(String::new, repeated));
+                let authorized = names[2].parse().unwrap();
+                let reference = words.get("ref").map_or_else(String::new, repeated);
                 let card = words.number("card");
                 SeatCommand::Confirm { event, order: order_id(names[0]), attempt: attempt(1), authorized, reference, card }
             }
@@ -305,10 +307,12 @@ impl Script {
     }
 
     fn price(&self, words: &Words<'_>, request: Request) -> SeatCommand {
-        let (event, level) = (event(), price::level(words.plain[1]));
+        let event = event();
+        let level = price::level(words.plain[1]);
         if words.plain[0] == "policy" {
             let text = words.plain.get(2).map_or_else(|| words.get("is").unwrap(), |text| *text);
-            let (policy, reason) = (price::policy(text), words.get("reason").map_or_else(|| "because".into(), repeated));
+            let policy = price::policy(text);
+            let reason = words.get("reason").map_or_else(|| "because".into(), repeated);
             return SeatCommand::SetPolicy { request, event, level, policy, reason, price: words.number("price") };
         }
         let now = self.sale().price_view(level).map_or((0, 0), |view| (view.version, view.price));
@@ -434,7 +438,8 @@ pub fn bounds(words: &Words<'_>) -> HoldBounds {
 }
 
 fn give(words: &Words<'_>) -> TicketAction {
-    let (ticket, user) = (ticket_id(words.plain[1]), user_id(words.number("user").unwrap()));
+    let ticket = ticket_id(words.plain[1]);
+    let user = user_id(words.number("user").unwrap());
     let email = |name| words.get(name).map_or_else(String::new, repeated);
     match words.plain[0] {
         "offer" => TicketAction::Offer { ticket, user, to: email("to"), is_silent: false },

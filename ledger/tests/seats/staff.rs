@@ -19,7 +19,8 @@ use crate::{money, render, terms};
 
 /// One of the commands above, or else one about money.
 pub fn command(sale: &EventSale, words: &Words<'_>, request: Request) -> SeatCommand {
-    let (names, event) = (&words.plain[1..], event());
+    let names = &words.plain[1..];
+    let event = event();
     let user = |name| user_id(words.number(name).unwrap());
     match words.plain[0] {
         "correct" => SeatCommand::SetTerms { event, terms: corrected(sale, words), start: moment(words.get("start").unwrap_or("1000s")) },
@@ -40,7 +41,9 @@ pub fn command(sale: &EventSale, words: &Words<'_>, request: Request) -> SeatCom
             action: TicketAction::AddScanner { gate: repeated(names[0]), user: user("user"), creator: user("user") },
         },
         "undo" => {
-            let (ticket, gate, by) = (ticket_id(names[0]), words.get("gate").map(repeated), words.number("by").map(user_id));
+            let ticket = ticket_id(names[0]);
+            let gate = words.get("gate").map(repeated);
+            let by = words.number("by").map(user_id);
             SeatCommand::Ticket { request, event, action: TicketAction::UndoScan { ticket, gate, by } }
         }
         other => SeatCommand::Payment(money::command(other, names, words, request)),
@@ -54,7 +57,8 @@ fn corrected(sale: &EventSale, words: &Words<'_>) -> SaleTerms {
 }
 
 pub fn ask(ledger: &SeatLedger, words: &Words<'_>) -> Option<String> {
-    let (sale, name) = (ledger.event(event()).unwrap(), words.plain.get(1).copied().unwrap_or_default());
+    let sale = ledger.event(event()).unwrap();
+    let name = words.plain.get(1).copied().unwrap_or_default();
     let order = || sale.order_ref(order_id(name)).unwrap();
     let priced = |number: Option<TypeNumber>, price: u64| {
         format!("{}={price}", number.map_or("full", |number| sale.terms().ticket_type(number).unwrap().name.as_str()))

@@ -40,14 +40,18 @@ pub fn hostile() -> impl Strategy<Value = SeatCommand> {
 }
 
 fn build(kind: u8, request: u128, (number, user): (u64, u64), (a, b, c): (u64, u64, u64), text: String) -> SeatCommand {
-    let (request, event, user) = (Request { id: RequestId(request), fingerprint: 0 }, event(), user_id(user));
-    let (hold, order) = (hold_id(&format!("h{number}")), order_id(&format!("o{number}")));
+    let request = Request { id: RequestId(request), fingerprint: 0 };
+    let event = event();
+    let user = user_id(user);
+    let hold = hold_id(&format!("h{number}"));
+    let order = order_id(&format!("o{number}"));
     let ticket = |action| SeatCommand::Ticket { request, event, action };
     match kind {
         0 => SeatCommand::SetTerms { event, terms: terms(a, b, c), start: START.plus(Millis(b.saturating_mul(1000))) },
         1 => SeatCommand::SetCapacity { request, event, area: AreaIndex(u16::from(c == 3)), capacity: a as u32 },
         2 => {
-            let (level, price) = (LevelIndex(c as u16 % 3), Some(a.saturating_mul(1000)));
+            let level = LevelIndex(c as u16 % 3);
+            let price = Some(a.saturating_mul(1000));
             SeatCommand::SetPolicy { request, event, level, policy: Policy::Fixed, reason: text, price }
         }
         3 | 4 => {
@@ -56,8 +60,8 @@ fn build(kind: u8, request: u128, (number, user): (u64, u64), (a, b, c): (u64, u
         }
         5 | 6 => {
             let areas = if c == 0 { vec![(AreaIndex(0), a as u32)] } else { vec![] };
-            let (choice, bounds) =
-                (Choice::Chosen { seats: vec![SeatIndex(b as u32)], areas }, HoldBounds { is_in_person: true, ..HoldBounds::default() });
+            let choice = Choice::Chosen { seats: vec![SeatIndex(b as u32)], areas };
+            let bounds = HoldBounds { is_in_person: true, ..HoldBounds::default() };
             SeatCommand::Hold { request, event, hold, user, choice, expect_total: None, promo: None, bounds }
         }
         7..=9 => {
@@ -65,7 +69,8 @@ fn build(kind: u8, request: u128, (number, user): (u64, u64), (a, b, c): (u64, u
             SeatCommand::Payment(PaymentCommand::SellInPerson { request, event, hold, order, buyer: user_id(c), sale })
         }
         10 | 11 => {
-            let (gate, by) = ((a % 2 == 1).then_some(text), (c == 1).then_some(user));
+            let gate = (a % 2 == 1).then_some(text);
+            let by = (c == 1).then_some(user);
             ticket(TicketAction::UndoScan { ticket: TicketId::of_order(order, u16::from(b == 0)), gate, by })
         }
         12 => ticket(TicketAction::AddScanner { gate: text, user, creator: user }),
@@ -74,7 +79,10 @@ fn build(kind: u8, request: u128, (number, user): (u64, u64), (a, b, c): (u64, u
             SeatCommand::Queue(QueueCommand::Control { request, event, action, reason: text })
         }
         _ => {
-            let (discount, uses_max, tickets_max, until) = (Discount::Fixed(5), Some(a as u32), Some(b as u32), Some(Timestamp(c)));
+            let discount = Discount::Fixed(5);
+            let uses_max = Some(a as u32);
+            let tickets_max = Some(b as u32);
+            let until = Some(Timestamp(c));
             let terms = Some(PromoTerms { discount, uses_max, tickets_max, until, ..PromoTerms::default() });
             SeatCommand::Promo { request, event, action: PromoAction::Change { code: "FIVE".into(), active: None, terms } }
         }

@@ -31,8 +31,11 @@ fn end(script: Option<Script>, title: &str) {
 
 /// Runs a file. Returns its text with the actual replies, and a description of each line that differs.
 fn run(text: &str, name: &str) -> (String, Vec<String>) {
-    let (mut out, mut wrong) = (String::new(), Vec::new());
-    let (mut script, mut title, mut plan) = (None, "", "");
+    let mut out = String::new();
+    let mut wrong = Vec::new();
+    let mut script = None;
+    let mut title = "";
+    let mut plan = "";
     for (number, line) in text.lines().enumerate() {
         if let Some(rest) = line.strip_prefix("case: ") {
             end(script.take(), title);

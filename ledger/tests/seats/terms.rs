@@ -31,10 +31,14 @@ pub fn change(terms: &mut SaleTerms, word: (&str, &str)) {
         ("by-hand", value) => terms.opens_by_hand = value.parse().unwrap(),
         ("refunds", value) => terms.refunds.who = value.parse::<RefundWho>().unwrap(),
         ("until", value) => terms.refunds.until = Some(moment(value)),
-        ("before", value) => (terms.refunds.until, terms.refunds.before_start) = (None, Some(moment(value).since(START))),
+        ("before", value) => {
+            terms.refunds.until = None;
+            terms.refunds.before_start = Some(moment(value).since(START));
+        }
         ("keep", value) => {
             let (bps, fixed) = value.split_once('+').unwrap();
-            (terms.refunds.keep_bps, terms.refunds.keep_fixed) = (bps.parse().unwrap(), fixed.parse().unwrap());
+            terms.refunds.keep_bps = bps.parse().unwrap();
+            terms.refunds.keep_fixed = fixed.parse().unwrap();
         }
         ("tax", value) => terms.tax.0 = value.parse().unwrap(),
         ("orphan", _) => terms.orphan_rule = true,

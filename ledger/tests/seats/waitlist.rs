@@ -43,7 +43,8 @@ impl Sale {
 
     /// Applies a command a second after the last one.
     fn apply(&mut self, command: &SeatCommand) -> SeatOutcome {
-        (self.at, self.commands) = (self.at.plus(Millis::from_secs(1)), self.commands + 1);
+        self.at = self.at.plus(Millis::from_secs(1));
+        self.commands += 1;
         let mut changes = Vec::new();
         let outcome = self.ledger.apply(self.at, command, &mut changes).outcome;
         if self.is_rough {
@@ -62,7 +63,8 @@ impl Sale {
 
     /// The owner of a hold buys what it lists.
     fn buy(&mut self, (user, hold): (UserId, HoldId), order: OrderId) {
-        let (request, attempt) = (self.request(), AttemptId::new(1, SLOT, 1));
+        let request = self.request();
+        let attempt = AttemptId::new(1, SLOT, 1);
         let pay = SeatCommand::PayBegin { request, event: event(), hold, user, order, attempt, method: "tok".into() };
         let outcome = self.apply(&pay);
         assert!(matches!(outcome, SeatOutcome::Confirmed(_)), "{outcome:?}");
@@ -79,9 +81,11 @@ fn order(number: usize) -> OrderId {
 
 /// Sells all seats. Then 400 people join the waiting list, half of the orders are refunded, and every fifth buyer ignores their offer.
 fn sell_twice(is_rough: bool) -> Sale {
-    let (mut sale, event) = (Sale::new(is_rough), event());
+    let mut sale = Sale::new(is_rough);
+    let event = event();
     for pair in 0..500_u64 {
-        let (user, seats) = (user_id(pair + 1), vec![SeatIndex(2 * pair as u32), SeatIndex(2 * pair as u32 + 1)]);
+        let user = user_id(pair + 1);
+        let seats = vec![SeatIndex(2 * pair as u32), SeatIndex(2 * pair as u32 + 1)];
         let command = hold(sale.request(), HoldId::new(1, SLOT, pair.into()), user, Choice::Chosen { seats, areas: vec![] });
         sale.apply(&command);
         sale.buy(sale.holds[pair as usize], order(pair as usize));
@@ -89,8 +93,10 @@ fn sell_twice(is_rough: bool) -> Sale {
     let mut line = BTreeMap::new();
     for number in 0..400_u64 {
         // Every other buyer has been in the queue. Their positions are in no order.
-        let (user, position) = (user_id(1000 + number), number.is_multiple_of(2).then_some(number * 7919 % 401));
-        let (request, bounds) = (sale.request(), HoldBounds::default());
+        let user = user_id(1000 + number);
+        let position = number.is_multiple_of(2).then_some(number * 7919 % 401);
+        let request = sale.request();
+        let bounds = HoldBounds::default();
         let join = QueueCommand::JoinWaitlist {
             request,
             event,
@@ -108,7 +114,8 @@ fn sell_twice(is_rough: bool) -> Sale {
     sale.holds.clear();
     for number in (0..500).step_by(2) {
         let tickets = vec![TicketId::of_order(order(number), 0), TicketId::of_order(order(number), 1)];
-        let (request, actor) = (sale.request(), Actor::System);
+        let request = sale.request();
+        let actor = Actor::System;
         let outcome = sale.apply(&SeatCommand::Void { request, event, tickets, actor, reason: String::new(), block: false });
         assert!(matches!(outcome, SeatOutcome::Voided { .. }), "{outcome:?}");
     }
@@ -133,7 +140,8 @@ fn sell_twice(is_rough: bool) -> Sale {
 #[test]
 fn all_returned_seats_are_sold_to_the_first_on_the_waiting_list() {
     let sale = sell_twice(false);
-    let (event, now) = (sale.ledger.event(event()).unwrap(), sale.ledger.now());
+    let event = sale.ledger.event(event()).unwrap();
+    let now = sale.ledger.now();
     assert_eq!((event.totals().sold, event.totals().available), (1000, 0));
     // Of 312 buyers, 62 ignored their offer.
     assert_eq!(sale.holds.len(), 312);
@@ -206,9 +214,11 @@ proptest! {
         let terms = SaleTerms { prices: vec![0, 30], per_user_limit: limit, abandoned_holds_max: 2 * (limit % 2), ..house::terms() };
         let mut script = Script::new(house::on_sale(&house::plan("S A=4 B=.ac. | T/1 A=3"), &terms));
         let mut restarted = Script::new(script.ledger.clone());
-        let (mut at, user_of) = (0, |number: u64| number % 6 + 1);
+        let mut at = 0;
+let user_of = |number: u64| number % 6 + 1;
         for (number, (kind, count, back, pause)) in (10_u64..).zip(steps) {
-            let (user, old) = (user_of(number), number - back);
+            let user = user_of(number);
+let old = number - back;
             at += pause;
             let line = match kind {
                 0..=5 => format!("hold best={count} split user={user} id=h{number}"),
@@ -228,11 +238,13 @@ proptest! {
             restarted.ledger = through_snapshot(&restarted.ledger);
             restarted.run(&format!("{line} at={at}s"));
             prop_assert_eq!(restarted.ledger.digest(), script.ledger.digest(), "after {:?}", line);
-            let (sale, now) = (script.ledger.event(event()).unwrap(), script.ledger.now());
+            let sale = script.ledger.event(event()).unwrap();
+let now = script.ledger.now();
             // The end of a waiting time causes no offer by itself.
             for user in (1..=6).map(user_id).filter(|_| terms.abandoned_holds_max == 0) {
                 let Some(entry) = sale.waitlist_entry(user, now).filter(|entry| entry.position.is_some()) else { continue };
-                let (quantity, max_price) = (entry.quantity, entry.max_price);
+                let quantity = entry.quantity;
+let max_price = entry.max_price;
                 let choice = Choice::Best { quantity, section: None, max_price, split: false, accessible: false };
                 let request = Request { id: RequestId(1), fingerprint: 0 };
                 let other = hold(request, HoldId::new(3, SLOT, 1), user, choice);

@@ -160,7 +160,8 @@ impl Credentials {
 
     /// The key of a second factor, of the 160 bits that RFC 4226 recommends.
     pub fn totp_key(&self, user: UserId, seed: u64) -> [u8; 20] {
-        let (mut hasher, mut key) = (blake3::Hasher::new_keyed(&self.follow), [0; 20]);
+        let mut hasher = blake3::Hasher::new_keyed(&self.follow);
+        let mut key = [0; 20];
         hasher.update(b"totp").update(&user.0.to_le_bytes()).update(&seed.to_le_bytes()).finalize_xof().fill(&mut key);
         key
     }
@@ -209,7 +210,8 @@ mod tests {
 
     #[test]
     fn a_credential_is_valid_on_every_node_and_for_its_use_only() {
-        let (one, other) = (Credentials::new(&[1; 32]), Credentials::new(&[1; 32]));
+        let one = Credentials::new(&[1; 32]);
+        let other = Credentials::new(&[1; 32]);
         const ALL: [Kind; 8] = [Kind::Refresh, Kind::Key, Kind::Reset, Kind::Email, Kind::Address, Kind::Guest, Kind::Join, Kind::Device];
         for kind in ALL {
             let text = one.draw(kind, NAMED);

@@ -108,7 +108,9 @@ fn hash_now(password: &str) -> Option<String> {
 fn verify_now(password: &str, hash: &str) -> Option<bool> {
     thread_local!(static MEMORY: RefCell<Vec<Block>> = const { RefCell::new(Vec::new()) });
     let parsed = PasswordHash::new(hash).ok()?;
-    let (params, salt, expected) = (Params::try_from(&parsed).ok()?, parsed.salt?, parsed.hash?);
+    let params = Params::try_from(&parsed).ok()?;
+    let salt = parsed.salt?;
+    let expected = parsed.hash?;
     let mut actual = vec![0; expected.len()];
     MEMORY.with_borrow_mut(|memory| {
         memory.resize(params.block_count(), Block::new());

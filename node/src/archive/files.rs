@@ -97,7 +97,8 @@ impl Files {
     /// # Errors
     /// Any I/O error, and `StorageFull` if the file would take space that the log needs. An existing file is then unchanged.
     pub fn write(&self, id: ArchiveId, bytes: &[u8]) -> io::Result<()> {
-        let (_writing, folder) = (self.writing.lock(), self.folder(id));
+        let _writing = self.writing.lock();
+        let folder = self.folder(id);
         self.disk.create_dir_all(&folder)?;
         if self.disk.free_bytes(&folder)? < LEFT_FREE + bytes.len() as u64 {
             return Err(io::Error::new(ErrorKind::StorageFull, "the disk is nearly full"));
@@ -134,7 +135,8 @@ mod tests {
     #[test]
     fn a_file_is_read_only_while_it_is_intact() {
         let dir = tempfile::tempdir().unwrap();
-        let (files, content) = (Files::of(dir.path()), b"orders".repeat(100));
+        let files = Files::of(dir.path());
+        let content = b"orders".repeat(100);
         let (id, file) = pack(Slot::new(77), &content).unwrap();
         assert_eq!((id.slot(), id.to_string().parse()), (Slot::new(77), Ok(id)));
         assert!(!files.has(id) && files.read(id).is_none() && files.piece(id, 0, 9).is_none());

@@ -123,7 +123,8 @@ impl Archive {
             self.missing.lock().remove(&id);
             return Ok(file);
         }
-        let (is_new, mut why) = (self.missing.lock().insert(id, event).is_none(), Unreadable::Lost);
+        let is_new = self.missing.lock().insert(id, event).is_none();
+        let mut why = Unreadable::Lost;
         for &replica in replicas {
             match self.fetch(replica, id).await {
                 Ok(Some(file)) => {
@@ -168,7 +169,8 @@ impl Archive {
 
     /// The event in a stub's newest file.
     pub async fn load(self: &Arc<Self>, stub: &Stub, codec: ArchiveCodec, replicas: &[NodeId]) -> Result<Arc<EventSale>, Unreadable> {
-        let (event, file) = (stub.event, stub.file);
+        let event = stub.event;
+        let file = stub.file;
         if let Some(sale) = self.recently_loaded(file.id) {
             return Ok(sale);
         }
@@ -176,7 +178,9 @@ impl Archive {
         if let Some(sale) = self.recently_loaded(file.id) {
             return Ok(sale);
         }
-        let (bytes, archive, now) = (self.read(stub.newest_file(), replicas).await?, Arc::clone(self), Instant::now());
+        let bytes = self.read(stub.newest_file(), replicas).await?;
+        let archive = Arc::clone(self);
+        let now = Instant::now();
         // This goes on if the request is dropped, so that its retry finds the event.
         let load = move || {
             let _loading = loading;

@@ -60,7 +60,8 @@ impl StoredFiles {
             Some(stored) => stored,
             unknown => unknown.insert(stored_ids(target).await?.into_iter().collect()),
         };
-        let (new, mut missing) = (files.filter(|listed| !stored.contains(&listed.id)).collect::<Vec<_>>(), Vec::new());
+        let new = files.filter(|listed| !stored.contains(&listed.id)).collect::<Vec<_>>();
+        let mut missing = Vec::new();
         for listed in new {
             if boxoffice_raft::testing::planted::has("backup-newest-file-only") && !listed.is_needed {
                 continue;

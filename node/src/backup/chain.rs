@@ -158,7 +158,8 @@ impl PendingBackup {
 pub async fn begin(target: &Target, about: &ClusterInfo, backup: BackupId, cut: &Cut, reading: &Reading) -> anyhow::Result<PendingBackup> {
     let groups = cut.groups.len() as u32;
     reading.standing.change(|now| now.running = Some(Running { backup, groups_done: 0, groups, bytes: 0 }));
-    let (mut bases, mut next) = (Vec::new(), BTreeMap::new());
+    let mut bases = Vec::new();
+    let mut next = BTreeMap::new();
     for (group, reach) in &cut.groups {
         let base = reach.history.snapshot().await.with_context(|| format!("cannot read the snapshot of {group}"))?;
         next.insert(*group, base.as_ref().map_or(0, |base| base.index) + 1);
@@ -199,7 +200,9 @@ async fn put_base(
     cut: &Cut,
     reading: &Reading,
 ) -> anyhow::Result<BaseNote> {
-    let (index, stamp, digest) = (base.index, base.stamp, base.digest.to_le_bytes().to_vec());
+    let index = base.index;
+    let stamp = base.stamp;
+    let digest = base.digest.to_le_bytes().to_vec();
     let at_us = time_of(stamp, cut.until_us, cut.read_us);
     let reading = reading.clone();
     let fill = move |writer: &mut seal::ObjectWriter<'_>| {
@@ -275,8 +278,10 @@ impl Chain {
     async fn add_round(&mut self, target: &Target, cut: &Cut, number: u64) -> anyhow::Result<Sealed> {
         let (round, frames) = self.collect(cut, number).await?;
         let place = name::round(self.backup, number);
-        let (named, key, first, mut pace) =
-            (place.clone(), target.key().cloned(), round.encode_to_vec(), Throttle::new(self.mib_per_second));
+        let named = place.clone();
+        let key = target.key().cloned();
+        let first = round.encode_to_vec();
+        let mut pace = Throttle::new(self.mib_per_second);
         let seal = move || {
             let frames = frames.into_iter().map(|entries| {
                 let frame = entries.encode_to_vec();
@@ -298,7 +303,10 @@ impl Chain {
 
     /// Reads the entries of the next round.
     async fn collect(&self, cut: &Cut, number: u64) -> anyhow::Result<(Round, Vec<Entries>)> {
-        let (mut parts, mut frames, mut room, mut whole) = (Vec::new(), Vec::new(), ROUND_BYTES, true);
+        let mut parts = Vec::new();
+        let mut frames = Vec::new();
+        let mut room = ROUND_BYTES;
+        let mut whole = true;
         let mut pace = Throttle::new(self.mib_per_second);
         for (group, reach) in &cut.groups {
             let Some(&first) = self.next.get(group) else { bail!("{} has no group {group}", self.backup) };

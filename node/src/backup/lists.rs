@@ -73,7 +73,8 @@ pub async fn add_from_data_dir(target: &Target, backup: BackupId, queue: &Queue<
 /// # Errors
 /// When it is damaged.
 pub async fn read(target: &Target, backup: BackupId, queue: &Queue<'_>) -> anyhow::Result<Option<Vec<u8>>> {
-    let (place, before) = (name::join_list(backup, queue.event), (queue.before() * ID_BYTES) as usize);
+    let place = name::join_list(backup, queue.event);
+    let before = (queue.before() * ID_BYTES) as usize;
     let mut bytes = Vec::new();
     if before > 0 {
         let Some(object) = target.get(&place).await? else { return Ok(None) };
@@ -98,7 +99,9 @@ mod tests {
 
     #[tokio::test]
     async fn a_restored_list_has_exactly_the_people_up_to_the_cut() {
-        let (target, backup, event) = (Target::in_memory(None), BackupId::new(1_790_000_000_000, Slot::new(0), 7), EventId(7 << 90));
+        let target = Target::in_memory(None);
+        let backup = BackupId::new(1_790_000_000_000, Slot::new(0), 7);
+        let event = EventId(7 << 90);
         let people: Vec<PersonId> = (0..u128::from(TILE) + 90).map(PersonId).collect();
         let tree = |count: usize| {
             let mut tree = Tree::default();
@@ -110,7 +113,8 @@ mod tests {
         let stored = people[..most].to_vec();
         add(&target, backup, event, tree(most), 1_000, move |number| Ok(tile(number, &stored))).await.unwrap();
         // The snapshot is older than the stored list, and the cut is later.
-        let (snapshot, cut) = (most - 30, people.len() - 10);
+        let snapshot = most - 30;
+        let cut = people.len() - 10;
         let queue = Queue { event, tree: &tree(cut), joined: &people[snapshot..cut] };
         assert_eq!(read(&target, backup, &queue).await.unwrap(), Some(pack(&people[..cut])));
         let wrong = Queue { joined: &people[snapshot + 1..=cut], ..queue };

@@ -79,7 +79,8 @@ impl Location {
     /// # Errors
     /// When the location is a directory that has no such folder.
     pub fn open(&self, cluster_id: ClusterId) -> anyhow::Result<Target> {
-        let (key, name) = (self.key.clone(), format!("{}, folder {cluster_id}", self.name));
+        let key = self.key.clone();
+        let name = format!("{}, folder {cluster_id}", self.name);
         match &self.root {
             Root::Bucket(objects) => {
                 Ok(Target::new(Arc::new(PrefixStore::new(Arc::clone(objects), cluster_id.to_string())), cluster_id, key, name, None))
@@ -135,8 +136,11 @@ mod tests {
 
     #[tokio::test]
     async fn nothing_is_written_to_the_mount_point_of_a_missing_disk() {
-        let (data, mounts) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
-        let (dir, away, id) = (mounts.path().join("backups"), mounts.path().join("away"), ClusterId::from_random(7));
+        let data = tempfile::tempdir().unwrap();
+        let mounts = tempfile::tempdir().unwrap();
+        let dir = mounts.path().join("backups");
+        let away = mounts.path().join("away");
+        let id = ClusterId::from_random(7);
         let open = || open_own(&Backup { dir: Some(dir.clone()), ..Backup::default() }, data.path(), id);
         assert!(open().is_err() && !dir.exists(), "a configured directory is never created");
         std::fs::create_dir(&dir).unwrap();

@@ -40,7 +40,8 @@ impl Stored {
     /// When it does not exist, its manifest is damaged, or this version cannot read its format.
     pub async fn open(target: &Target, backup: BackupId) -> anyhow::Result<Self> {
         let manifest: Manifest = read_one(target, &name::manifest(backup)).await?;
-        let (version, program) = (manifest.version, &manifest.program);
+        let version = manifest.version;
+        let program = &manifest.program;
         ensure!(version <= VERSION, "{backup} has format {version}, which is too new for this version: install {program} or newer");
         ensure!(version >= OLDEST_VERSION, "{backup} has format {version}, which is too old for this version: restore it with {program}");
         ensure!(manifest.backup == backup.to_string(), "the manifest of {backup} belongs to {}", manifest.backup);
@@ -88,7 +89,8 @@ impl Stored {
 
     /// The cluster that it belongs to.
     pub fn cluster_info(&self) -> ClusterInfo {
-        let (cluster, secret) = (ClusterName(self.manifest.cluster.clone()), self.manifest.secret.clone());
+        let cluster = ClusterName(self.manifest.cluster.clone());
+        let secret = self.manifest.secret.clone();
         ClusterInfo { cluster, cluster_id: self.cluster_id, secret, incarnation: self.manifest.incarnation, counts: self.counts() }
     }
 

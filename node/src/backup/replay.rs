@@ -86,7 +86,8 @@ impl<M: Machine> Group<M> {
         ensure!(frames.next().is_none(), "unexpected frames after the state");
         let digest = self.machine.digest().0;
         ensure!(digest.to_le_bytes()[..] == base.digest, "the digest of the state does not match the backup");
-        (self.at.index, self.at.stamp) = (base.index, base.stamp.unwrap_or_default());
+        self.at.index = base.index;
+        self.at.stamp = base.stamp.unwrap_or_default();
         Ok(())
     }
 
@@ -161,7 +162,8 @@ struct Source<'a> {
 
 impl Source<'_> {
     async fn replay<M: Machine>(&self, group: GroupId) -> anyhow::Result<Group<M>> {
-        let (backup, mut replay) = (self.stored.backup, Group::<M>::default());
+        let backup = self.stored.backup;
+        let mut replay = Group::<M>::default();
         let base = self.stored.manifest.bases.iter().find(|base| base.group == group.0);
         let base = base.with_context(|| format!("{backup} lacks group {group}"))?;
         if let Some(bytes) = self.stored.base(self.target, base).await? {
@@ -217,7 +219,9 @@ impl<'a> Replayed<'a> {
     pub async fn build(target: &'a Target, stored: &'a Stored, until_us: u64, report: &mut dyn FnMut(String)) -> anyhow::Result<Self> {
         let source = Source { target, stored, rounds: stored.rounds(target, until_us, report).await?, until_us };
         let catalog = source.check::<CatalogLedger>(CATALOG, report).await?;
-        let (mut groups, mut archive_files, mut queues) = (BTreeMap::from([(CATALOG, catalog.summary())]), Vec::new(), Vec::new());
+        let mut groups = BTreeMap::from([(CATALOG, catalog.summary())]);
+        let mut archive_files = Vec::new();
+        let mut queues = Vec::new();
         for group in stored.counts().event_groups() {
             let mut seats = source.check::<SeatLedger>(group, report).await?;
             groups.insert(group, seats.summary());

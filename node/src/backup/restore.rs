@@ -150,7 +150,8 @@ impl Plan {
             report(format!("group {group}: written for {} nodes", members.len()));
         }
         for config in &self.configs {
-            let (dir, shard) = (&config.data_dir, book.shard_of(config.node));
+            let dir = &config.data_dir;
+            let shard = book.shard_of(config.node);
             self.write_files(target, stored, state, (config, shard), report).await?;
             std::fs::remove_file(dir.join(INCOMPLETE)).context("cannot complete the restore")?;
             std::fs::File::open(dir).and_then(|dir| dir.sync_all()).with_context(|| format!("cannot sync {}", dir.display()))?;
@@ -161,7 +162,8 @@ impl Plan {
 
     /// Creates a data directory that is marked as incomplete, with the node's identity.
     fn begin(&self, config: &Config, book: &AddressBook) -> anyhow::Result<()> {
-        let (dir, disk): (_, Arc<dyn Disk>) = (&config.data_dir, Arc::new(RealDisk));
+        let dir = &config.data_dir;
+        let disk: Arc<dyn Disk> = Arc::new(RealDisk);
         std::fs::create_dir_all(dir).with_context(|| format!("cannot create {}", dir.display()))?;
         std::fs::write(dir.join(INCOMPLETE), "The restore into this directory was interrupted. Empty the directory and restore again.\n")
             .context("cannot start the restore")?;
@@ -188,7 +190,8 @@ impl Plan {
                 Err(error) => report(format!("image {image} is left out: {error:#}")),
             }
         }
-        let (files, holds) = (Files::of(dir), |event: EventId| shard.holds(config.groups.of_event_slot(event.slot().number())));
+        let files = Files::of(dir);
+        let holds = |event: EventId| shard.holds(config.groups.of_event_slot(event.slot().number()));
         for ListedFile { event, id, .. } in state.archive_files.iter().copied().filter(|listed| holds(listed.event)) {
             match archive::read(target, id).await {
                 Ok(Some(file)) => files.write(id, &file).with_context(|| format!("cannot write {id} to {}", dir.display()))?,
@@ -281,7 +284,8 @@ mod tests {
     #[test]
     fn nodes_that_replaced_the_founder_keep_their_shards_and_must_cover_all_groups() {
         let member = |(node, shard)| Founder { node, peer: format!("n{node}:7580"), http: format!("http://n{node}:7480"), shard };
-        let (members, mut old) = ([(1, (1, 1)), (2, (1, 2)), (3, (2, 2))].map(member), Group::<CatalogLedger>::default());
+        let members = [(1, (1, 1)), (2, (1, 2)), (3, (2, 2))].map(member);
+        let mut old = Group::<CatalogLedger>::default();
         old.execute(&CatalogCommand::Member(MemberCommand::Found(members.to_vec())));
         old.execute(&CatalogCommand::Member(MemberCommand::Remove {
             request: Request { id: RequestId(1), fingerprint: 1 },

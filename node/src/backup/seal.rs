@@ -182,7 +182,8 @@ impl Unsealer<'_> {
     fn next_chunk(&mut self) -> io::Result<()> {
         let (length, rest) = self.rest.split_first_chunk::<4>().ok_or_else(|| damaged(&self.name, "it is truncated"))?;
         let length = u32::from_le_bytes(*length);
-        let (size, is_last) = ((length & !LAST) as usize, length & LAST != 0);
+        let size = (length & !LAST) as usize;
+        let is_last = length & LAST != 0;
         if size > CHUNK_BYTES + TAG_BYTES || size > rest.len() {
             return Err(damaged(&self.name, "a chunk is too long"));
         }
@@ -197,7 +198,9 @@ impl Unsealer<'_> {
         if is_last && !rest.is_empty() {
             return Err(damaged(&self.name, "unexpected data at the end"));
         }
-        (self.rest, self.at, self.ended) = (rest, 0, is_last);
+        self.rest = rest;
+        self.at = 0;
+        self.ended = is_last;
         self.number += 1;
         Ok(())
     }

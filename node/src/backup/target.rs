@@ -131,7 +131,8 @@ impl Target {
     {
         self.check_writable().await?;
         let (pieces, mut written) = mpsc::channel::<Bytes>(PIECES_WAITING);
-        let (key, own_name) = (self.key.clone(), name.to_owned());
+        let key = self.key.clone();
+        let own_name = name.to_owned();
         let outcome = run_in_background(move || {
             let mut sink = |piece: Bytes| pieces.blocking_send(piece).map_err(|_| io::Error::other("the upload was aborted"));
             ObjectWriter::new(&own_name, key.as_ref(), &mut sink).and_then(|mut writer| {

@@ -207,7 +207,8 @@ async fn a_backup_replays_to_the_state_at_any_time() {
 
 #[tokio::test]
 async fn a_backup_of_another_format_is_refused() {
-    let (target, place) = (Target::in_memory(None), name::manifest(id(1)));
+    let target = Target::in_memory(None);
+    let place = name::manifest(id(1));
     for (version, advice) in [(OLDEST_VERSION - 1, "restore it with 1.2.3"), (VERSION + 1, "install 1.2.3 or newer")] {
         let manifest = Manifest { version, program: "1.2.3".into(), ..Manifest::default() };
         let (bytes, _) = super::seal::object(&place, None, [manifest.encode_to_vec()]).unwrap();
@@ -222,9 +223,11 @@ async fn a_backup_of_another_format_is_refused() {
 async fn full_backups_stay_on_schedule_after_clocks_were_far_ahead() {
     const DAY_US: u64 = 86_400_000_000;
     let dir = tempfile::tempdir().unwrap();
-    let (mut shop, target) = (Shop::open(dir.path()).await, Target::in_memory(None));
+    let mut shop = Shop::open(dir.path()).await;
+    let target = Target::in_memory(None);
     let cut = shop.cut().await;
-    let (now_us, ahead_us) = (cut.read_us, cut.read_us + 3_650 * DAY_US);
+    let now_us = cut.read_us;
+    let ahead_us = cut.read_us + 3_650 * DAY_US;
     let wrong = Cut { until_us: ahead_us, read_us: ahead_us, ..shop.cut().await };
     let first = chain::make(&target, &about(), target.next_id(ahead_us / 1000).await.unwrap(), &wrong, &reading()).await.unwrap();
     assert!(first.is_outdated(now_us, DAY_US), "its times are wrong");
@@ -308,7 +311,8 @@ async fn damaged_missing_and_moved_objects_are_refused() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn damage_costs_only_what_comes_after_it() {
     let dir = tempfile::tempdir().unwrap();
-    let (mut shop, target) = (Shop::open(dir.path()).await, Target::in_memory(Some(Key::new([3; 32]))));
+    let mut shop = Shop::open(dir.path()).await;
+    let target = Target::in_memory(Some(Key::new([3; 32])));
     let mut made = chain::make(&target, &about(), id(1), &shop.cut().await, &reading()).await.unwrap();
     let mut ends = Vec::new();
     for _ in 0..2 {

@@ -180,7 +180,9 @@ impl State {
     }
 
     fn shed(&mut self, arrival: Arrival) -> bool {
-        let (in_flight, limit, late) = (self.in_flight, self.limit, arrival.busy_for.checked_sub(WAIT_MAX));
+        let in_flight = self.in_flight;
+        let limit = self.limit;
+        let late = arrival.busy_for.checked_sub(WAIT_MAX);
         let Some(overload) = self.overload(arrival.at) else { return false };
         let is_catching_up = late.is_some_and(|late| late.as_millis() % CATCH_UP_EVERY.as_millis() < CATCH_UP.as_millis());
         let is_refused = in_flight >= limit || is_catching_up;
@@ -213,7 +215,8 @@ impl State {
     }
 
     fn adjust(&mut self, window: &Window, now: Instant) {
-        let (length, is_overloaded) = (now.saturating_duration_since(window.since), self.overload(now).is_some());
+        let length = now.saturating_duration_since(window.since);
+        let is_overloaded = self.overload(now).is_some();
         // During an overload, few holds are also in flight while a thread catches up, and those are slow.
         let is_measurement = window.in_flight_max <= FEW && (!is_overloaded || self.limit == FEW);
         let unloaded = self.unloaded.filter(|_| !is_measurement).map_or(window.fastest, |known| known.min(window.fastest));
@@ -263,7 +266,8 @@ mod tests {
 
     impl<'a> Group<'a> {
         fn new(limiter: &'a HoldLimiter) -> Self {
-            let (now, waiting) = (Instant::now(), VecDeque::new());
+            let now = Instant::now();
+            let waiting = VecDeque::new();
             Self { limiter, now, waiting, commits_per_ms: 10, delay_ms: 2, busy_for: Duration::ZERO, pace: None }
         }
 

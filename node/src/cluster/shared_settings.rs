@@ -10,7 +10,9 @@ pub const ESSENTIAL: [&str; 3] = ["groups", "payment.provider", "secret_file"];
 
 /// The fingerprint of each setting, by its name in the configuration.
 pub fn fingerprints(config: &Config, secret: &[u8; 32]) -> BTreeMap<String, u64> {
-    let (payment, media, backup) = (&config.payment, &config.media, &config.backup);
+    let payment = &config.payment;
+    let media = &config.media;
+    let backup = &config.backup;
     let bucket = |s3: &Option<boxoffice_cluster_config::media::Bucket>| s3.as_ref().map(|s3| (s3.endpoint.clone(), s3.bucket.clone()));
     let values = [
         ("groups", format!("{:?}", config.groups)),

@@ -26,7 +26,8 @@ impl FileMailer {
 #[async_trait]
 impl Mailer for FileMailer {
     async fn send(&self, email: Email) -> Result<(), SendError> {
-        let (dir, message) = (self.dir.clone(), self.sender.message(&recipient(&email)?, &email, true)?);
+        let dir = self.dir.clone();
+        let message = self.sender.message(&recipient(&email)?, &email, true)?;
         let written = tokio::task::spawn_blocking(move || write(&dir, &message)).await.unwrap_or_else(|error| Err(io::Error::other(error)));
         written.map_err(|error| SendError::Unavailable(format!("cannot write to {}: {error}", self.dir.display())))
     }

@@ -38,7 +38,9 @@ pub fn render(texts: &Texts, site: &Site, email: &Email, images: &[String]) -> S
         None => (email.text.as_str(), ""),
     };
     let tickets = email.tickets.iter().zip(images.iter().map(String::as_str)).collect();
-    let (seller, legal_pages, code_label) = (texts.seller_lines(site), texts.legal_pages(site), texts.get("ticket-code"));
+    let seller = texts.seller_lines(site);
+    let legal_pages = texts.legal_pages(site);
+    let code_label = texts.get("ticket-code");
     Layout { site, email, seller, legal_pages, code_label, before: paragraphs(before), after: paragraphs(after), tickets }.to_string()
 }
 

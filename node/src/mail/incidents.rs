@@ -19,7 +19,8 @@ pub fn render(texts: &Texts, to: String, event: &EventView, incident: Incident, 
         IncidentKind::Dispute(DisputeState::Won) => "incident-won",
     };
     let amount = texts.money(Money { amount: incident.amount, currency: event.event.terms.currency });
-    let (subject, text) = (texts.get(&format!("{id}.subject")), texts.format(id, &args!(amount)));
+    let subject = texts.get(&format!("{id}.subject"));
+    let text = texts.format(id, &args!(amount));
     let link = format!("{base_url}/console/e/{}/orders/{}", event.event.id, incident.order);
     about_event(texts, to, event, "incident", args!(subject, text, link, order = incident.order.to_string()))
 }

@@ -31,7 +31,8 @@ pub fn render(
     tickets: &str,
     sold: Option<&Order>,
 ) -> Option<Email> {
-    let (account, is_cancelled) = (ledger.user(notice.user)?, is_cancelled(event));
+    let account = ledger.user(notice.user)?;
+    let is_cancelled = is_cancelled(event);
     let with_receipt = |id: &'static str, order: OrderId| -> Option<Content> {
         Some((id, FluentArgs::new(), ordered(texts, ledger, event, &ledger.order(notice.user, order)?)))
     };
@@ -100,7 +101,8 @@ pub fn about_event(texts: &Texts, to: String, event: &EventView, id: &str, mut a
 
 /// The e-mail about an order that a restore has lost. `event` is `None` if that is lost too.
 pub fn order_lost(texts: &Texts, to: String, order: &LostOrder, event: Option<&EventView>, shop: &str) -> Email {
-    let (amount, order) = (texts.money(Money { amount: order.total, currency: order.currency }), order.id.to_string());
+    let amount = texts.money(Money { amount: order.total, currency: order.currency });
+    let order = order.id.to_string();
     let Some(event) = event else { return texts.email(to, "order-lost", &args!(amount, order, link = shop, facts = "")) };
     let link = format!("{shop}/e/{}", event.event.id);
     texts.email(to, "order-lost-for-event", &args!(amount, order, link, name = &event.event.name, facts = facts(texts, event) + "\n"))
@@ -136,7 +138,8 @@ fn changed(texts: &Texts, event: &EventView, known_start: Timestamp, is_waiting:
 
 /// What ticket holders rely on, besides the [`facts`].
 fn details(texts: &Texts, view: &EventView) -> String {
-    let (event, entry) = (&view.event, &view.event.terms.entry);
+    let event = &view.event;
+    let entry = &view.event.terms.entry;
     let with: Vec<&str> = view.performers.iter().map(|performer| performer.name.as_str()).collect();
     let admits = match entry.reentry {
         Reentry::None => texts.format("entry-times", &args!(times = 1_u32)),
@@ -175,7 +178,8 @@ fn refunded(texts: &Texts, event: &EventView, order: &OrderRecord, tickets: &[Ti
         _ if is_in_person && owed > 0 => texts.format("back-partly", &args!(amount = money(amount), owed = money(owed))),
         _ => texts.format(if is_in_person { "back-in-person" } else { "back-online" }, &args!(amount = money(amount))),
     };
-    let (void, moved) = (tickets.iter().filter(|ticket| ticket.void).count(), tickets.iter().any(|ticket| ticket.moved));
+    let void = tickets.iter().filter(|ticket| ticket.void).count();
+    let moved = tickets.iter().any(|ticket| ticket.moved);
     match void {
         0 if !moved => return texts.format("returned-none", &args!(back)),
         void if void == tickets.len() => return texts.format("returned-all", &args!(back)),
@@ -223,7 +227,8 @@ pub fn sender(account: &Account) -> String {
 
 /// A ticket for an e-mail; `None` if it has no code. Drawing takes a while, so call this in the background.
 pub fn mailed(texts: &Texts, view: TicketView, plan: &Plan, seller: &[String]) -> Option<MailedTicket> {
-    let (event, symbol) = (view.event?, &Symbol::of(&view.code?)?);
+    let event = view.event?;
+    let symbol = &Symbol::of(&view.code?)?;
     let page = pdf::draw(&Printed { texts, ticket: &view.ticket, event: &event.event, venue: &event.venue, plan, symbol }, seller)?;
     Some(MailedTicket {
         event: event.event.name.clone(),

@@ -13,7 +13,8 @@ use object_store::ObjectStore;
 pub fn open(bucket: &Bucket) -> anyhow::Result<Arc<dyn ObjectStore>> {
     boxoffice_tls::install(); // The HTTP client of `object_store` uses the process's default crypto provider.
     let read = |file: &std::path::Path| std::fs::read_to_string(file).with_context(|| format!("cannot read {}", file.display()));
-    let (id, secret) = (read(&bucket.access_key_file)?, read(&bucket.secret_key_file)?);
+    let id = read(&bucket.access_key_file)?;
+    let secret = read(&bucket.secret_key_file)?;
     let mut builder = object_store::aws::AmazonS3Builder::new()
         .with_bucket_name(&bucket.bucket)
         .with_region(&bucket.region)

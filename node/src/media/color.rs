@@ -43,7 +43,8 @@ impl ToSrgb {
     }
 
     pub fn apply(&self, image: DynamicImage) -> Option<DynamicImage> {
-        let (width, height) = (image.width(), image.height());
+        let width = image.width();
+        let height = image.height();
         let source = match (self.space, self.has_alpha) {
             (DataColorSpace::Gray, false) => image.into_luma8().into_raw(),
             (DataColorSpace::Gray, true) => image.into_luma_alpha8().into_raw(),

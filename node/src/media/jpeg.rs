@@ -28,7 +28,8 @@ pub fn inks(file: &[u8]) -> Option<RgbaImage> {
     let options = DecoderOptions::default().set_strict_mode(false).set_max_width(usize::MAX).set_max_height(usize::MAX);
     let mut decoder = JpegDecoder::new_with_options(ZCursor::new(file), options);
     decoder.decode_headers().ok()?;
-    let (info, space) = (decoder.info()?, decoder.input_colorspace()?);
+    let info = decoder.info()?;
+    let space = decoder.input_colorspace()?;
     if info.components != 4 {
         return None;
     }
@@ -43,7 +44,11 @@ pub fn inks(file: &[u8]) -> Option<RgbaImage> {
 
 /// Source: ITU-T T.871, section 7.
 fn from_ycck([luma, blue, red, black]: [u8; 4]) -> [u8; 4] {
-    let (luma, blue, red) = (f32::from(luma), f32::from(blue) - 128.0, f32::from(red) - 128.0);
-    let [cyan, magenta, yellow] = [luma + 1.402 * red, luma - 0.344_136 * blue - 0.714_136 * red, luma + 1.772 * blue];
+    let luma = f32::from(luma);
+    let blue = f32::from(blue) - 128.0;
+    let red = f32::from(red) - 128.0;
+    let cyan = luma + 1.402 * red;
+    let magenta = luma - 0.344_136 * blue - 0.714_136 * red;
+    let yellow = luma + 1.772 * blue;
     [cyan.round() as u8, magenta.round() as u8, yellow.round() as u8, !black]
 }

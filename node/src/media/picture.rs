@@ -81,7 +81,8 @@ pub fn media_type(kept: &[u8]) -> Option<&'static str> {
 /// Re-encodes an upload: upright, in sRGB, at most 2,560 pixels wide and high, as JPEG, or as PNG if it has transparent pixels.
 pub fn reencode(upload: &[u8]) -> Result<Picture, Fault> {
     let (mut drawn, orientation, to_srgb) = decode(upload)?;
-    let (width, height) = (drawn.width(), drawn.height());
+    let width = drawn.width();
+    let height = drawn.height();
     if width.max(height) > SIDE_MAX {
         let scaled = |side: u32| (u64::from(side) * u64::from(SIDE_MAX) / u64::from(width.max(height))).max(1) as u32;
         drawn = scale(&drawn, scaled(width), scaled(height));
@@ -126,7 +127,8 @@ fn decode(file: &[u8]) -> Result<(DynamicImage, Orientation, Option<ToSrgb>), Fa
     }
     // Without a readable orientation, the image is upright as it is.
     let orientation = decoder.orientation().unwrap_or(Orientation::NoTransforms);
-    let (profile, color) = (decoder.icc_profile().ok().flatten(), decoder.color_type());
+    let profile = decoder.icc_profile().ok().flatten();
+    let color = decoder.color_type();
     let to_srgb = profile.and_then(|profile| ToSrgb::new(&profile, color.has_alpha())).filter(|to_srgb| to_srgb.fits(color.has_color()));
     let takes_inks = to_srgb.as_ref().is_some_and(ToSrgb::takes_inks);
     if takes_inks && let Some(inks) = jpeg::inks(file) {
@@ -251,7 +253,8 @@ mod tests {
 
     #[test]
     fn a_truncated_jpeg_is_refused_also_if_it_has_a_thumbnail() {
-        let (plain, thumbnail) = (jpeg(&photo(200, 200)), jpeg(&photo(8, 8)));
+        let plain = jpeg(&photo(200, 200));
+        let thumbnail = jpeg(&photo(8, 8));
         let whole = [&plain[..2], &[0xff, 0xed], &(thumbnail.len() as u16 + 2).to_be_bytes(), &thumbnail, &plain[2..]].concat();
         assert!(reencode(&[&whole[..], b"a video that a phone appended"].concat()).is_ok());
         for missing in [1, 100, plain.len() / 2] {

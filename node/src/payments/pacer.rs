@@ -182,7 +182,8 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn both_limits_hold_and_buyers_go_first() {
         for (endpoints, seconds) in [(1, 40), (2, 20), (8, 10)] {
-            let (pacer, begun) = (Pacer::new(RateLimits::STRIPE), Instant::now());
+            let pacer = Pacer::new(RateLimits::STRIPE);
+            let begun = Instant::now();
             let captures = join_all((0..970).map(async |number| pacer.acquire(&(number % endpoints).to_string(), false).await));
             let buyer = async {
                 sleep(Duration::from_secs(3)).await;
@@ -195,7 +196,9 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn an_unknown_limit_is_found_with_few_refusals() {
-        let (pacer, begun, mut accepted) = (Pacer::default(), Instant::now(), Vec::<Instant>::new());
+        let pacer = Pacer::default();
+        let begun = Instant::now();
+        let mut accepted = Vec::<Instant>::new();
         while begun.elapsed() < Duration::from_secs(60) {
             pacer.acquire("capture", false).await;
             match accepted.iter().rev().nth(24) {

@@ -137,7 +137,8 @@ impl StripeProvider {
 
     /// All objects of a list that belong to a payment, oldest first.
     async fn all_of(&self, path: &str, reference: &str) -> Result<Vec<Value>, NoResponse> {
-        let (mut all, mut after) = (Vec::new(), None);
+        let mut all = Vec::new();
+        let mut after = None;
         for _ in 0..PAGES_MAX {
             let Some(page) = self.wire.list(path, &[("payment_intent", reference)], after.as_deref()).await? else {
                 // A payment that was made with earlier keys has none here. So its refund is refused, and does not wait for ever.
@@ -155,7 +156,8 @@ impl StripeProvider {
 
     /// Looks for the intent of an attempt among the newest `pages_max` pages.
     async fn search(&self, charge: &Charge, pages_max: usize) -> Result<Option<ProviderAttempt>, NoResponse> {
-        let (attempt, since) = (charge.origin.attempt.to_string(), charge.begun_s.saturating_sub(SEARCH_MARGIN_S).to_string());
+        let attempt = charge.origin.attempt.to_string();
+        let since = charge.begun_s.saturating_sub(SEARCH_MARGIN_S).to_string();
         let mut after = None;
         for _ in 0..pages_max {
             let page = self.wire.list(INTENTS, &[("created[gte]", &since), EXPAND_LIST], after.as_deref()).await?.ok_or(NoResponse)?;
@@ -172,7 +174,8 @@ impl StripeProvider {
 
     /// The result of a creation that the provider refused.
     fn refused_attempt(&self, charge: &Charge, error: &Value) -> ProviderAttempt {
-        let (code, attempt) = (reading::failure_code(error), charge.origin.attempt);
+        let code = reading::failure_code(error);
+        let attempt = charge.origin.attempt;
         match code.as_str() {
             failure::PROVIDER_ERROR => self.wire.record_account_error(INTENTS, error),
             failure::UNKNOWN_METHOD => {
@@ -201,11 +204,14 @@ impl PaymentProvider for StripeProvider {
     }
 
     async fn authorize(&self, charge: &Charge) -> Result<ProviderAttempt, NoResponse> {
-        let (key, amount) = (charge.origin.attempt.to_string(), amounts::write(charge.total));
+        let key = charge.origin.attempt.to_string();
+        let amount = amounts::write(charge.total);
         let currency = charge.total.currency.code().to_ascii_lowercase();
-        let (metadata, return_url) = (self.metadata(charge.origin), return_url(&self.return_url, charge.origin));
+        let metadata = self.metadata(charge.origin);
+        let return_url = return_url(&self.return_url, charge.origin);
         let method = if charge.method.starts_with(CONFIRMATION_TOKEN) { "confirmation_token" } else { "payment_method" };
-        let (description, suffix) = (descriptions::description(charge), descriptions::statement_suffix(&charge.event_name));
+        let description = descriptions::description(charge);
+        let suffix = descriptions::statement_suffix(&charge.event_name);
         let mut form = vec![
             ("amount", amount.as_str()),
             ("currency", &currency),
@@ -264,7 +270,8 @@ impl PaymentProvider for StripeProvider {
     }
 
     async fn refund(&self, refund: &NewRefund<'_>) -> Result<Refunding, NoResponse> {
-        let (id, amount) = (refund.id.to_string(), amounts::write(refund.amount));
+        let id = refund.id.to_string();
+        let amount = amounts::write(refund.amount);
         let tickets = refund.tickets.iter().map(u16::to_string).collect::<Vec<_>>().join(",");
         let metadata = self.metadata(refund.origin);
         let mut form = vec![("payment_intent", refund.reference), ("amount", &amount), ("metadata[refund]", &id)];

@@ -52,8 +52,11 @@ mod tests {
     fn keys_and_directories_that_others_can_read_are_named() {
         let dir = tempfile::tempdir().unwrap();
         let mut config = Config::parse(include_str!("../../../cluster-config/examples/one-node.toml")).unwrap();
-        let (secret, key) = (dir.path().join("secret"), dir.path().join("backup.key"));
-        (config.data_dir, config.secret_file, config.backup.key_file) = (dir.path().into(), secret.clone(), Some(key.clone()));
+        let secret = dir.path().join("secret");
+        let key = dir.path().join("backup.key");
+        config.data_dir = dir.path().into();
+        config.secret_file = secret.clone();
+        config.backup.key_file = Some(key.clone());
         let with_modes = |modes: [u32; 3]| {
             for (path, mode) in [secret.as_path(), &key, dir.path()].into_iter().zip(modes) {
                 let _ = fs::write(path, "");

@@ -83,7 +83,8 @@ impl Queue {
             let mut state = self.state.lock();
             state.bytes -= line.len();
             state.dropped += u64::from(!is_written);
-            let (dropped, is_empty) = (state.dropped, state.bytes == 0);
+            let dropped = state.dropped;
+            let is_empty = state.bytes == 0;
             drop(state);
             self.changed.notify_all();
             if is_written && is_empty && dropped > reported {

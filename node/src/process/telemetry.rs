@@ -19,7 +19,8 @@ pub type Exporter = Box<dyn Layer<Registry> + Send + Sync>;
 /// Starts the log of a server, and makes a panic of its background work end the process. No output blocks or fails from then on.
 pub fn start(exporter: Option<Exporter>) {
     std::panic::set_hook(Box::new(|panic| {
-        let (thread, backtrace) = (std::thread::current(), Backtrace::capture());
+        let thread = std::thread::current();
+        let backtrace = Backtrace::capture();
         stderr::print(&format!("thread '{}' {panic}", thread.name().unwrap_or_default()));
         if backtrace.status() == BacktraceStatus::Captured {
             stderr::print(&backtrace.to_string());

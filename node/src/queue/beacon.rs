@@ -129,7 +129,8 @@ mod tests {
             (ROUND.replace("\"b44", "\"944"), "is not the beacon's"),
             ("x".repeat(5000), "is too long"),
         ];
-        let (mut endpoints, mut reasons) = (Vec::new(), Vec::new());
+        let mut endpoints = Vec::new();
+        let mut reasons = Vec::new();
         for (body, reason) in wrong {
             endpoints.push(server(body).await);
             reasons.push(reason);

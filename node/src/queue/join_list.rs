@@ -66,7 +66,9 @@ pub struct JoinLists {
 impl JoinLists {
     /// The lists in a data directory.
     pub fn new(data_dir: &Path) -> Self {
-        let (open, blocks, sending) = (RwLock::default(), Blocks::default(), TileCache::default());
+        let open = RwLock::default();
+        let blocks = Blocks::default();
+        let sending = TileCache::default();
         Self { dir: data_dir.join(DIR), open, blocks, sending, reads: Semaphore::new(READS_AT_ONCE) }
     }
 
@@ -295,7 +297,8 @@ impl JoinList {
 
     /// Like [`Self::numbers`], for many people at once.
     pub fn find_all(&self, people: &[PersonId]) -> Option<FoundNumbers> {
-        let (mut found, mut in_file) = (Vec::with_capacity(people.len()), Vec::new());
+        let mut found = Vec::with_capacity(people.len());
+        let mut in_file = Vec::new();
         for (first, part) in (0..).step_by(FETCH_MAX).zip(people.chunks(FETCH_MAX)) {
             let state = Some(self.state.lock()).filter(|state| state.is_whole)?;
             state.added.fetch(part);
@@ -370,7 +373,8 @@ impl JoinList {
     /// Makes the numbers of all people findable, once the tiles of the first `checked` people were compared with the ledger, except for
     /// those in `lost` tiles. Blocks for about a second for ten million people.
     pub fn complete(&self, checked: u64, lost: BTreeSet<u64>) -> io::Result<()> {
-        let (count, mut before) = (self.state.lock().added_from, Index::default());
+        let count = self.state.lock().added_from;
+        let mut before = Index::default();
         if count > checked {
             // A snapshot has replaced the ledger since.
             return Ok(());
@@ -380,7 +384,9 @@ impl JoinList {
         }
         let mut state = self.state.lock();
         if state.added_from == count {
-            (state.before, state.lost, state.is_whole) = (before, lost, true);
+            state.before = before;
+            state.lost = lost;
+            state.is_whole = true;
         }
         Ok(())
     }
@@ -388,7 +394,9 @@ impl JoinList {
     /// The number of different people among the first `count`. Those in lost tiles count as different. Blocks for some seconds for ten
     /// million people.
     pub fn distinct(&self, count: u64) -> io::Result<u64> {
-        let (mut people, mut unknown, lost) = (Vec::with_capacity(count as usize), 0, self.state.lock().lost.clone());
+        let mut people = Vec::with_capacity(count as usize);
+        let mut unknown = 0;
+        let lost = self.state.lock().lost.clone();
         for tile in 0..count.div_ceil(TILE) {
             match lost.contains(&tile) {
                 true => unknown += tile_len(tile, count),

@@ -28,7 +28,8 @@ pub struct Season {
 impl Season {
     /// An empty ledger, with the plan of a hall that has at least this many seats.
     pub fn new(seats: u32) -> anyhow::Result<Self> {
-        let (at, random) = (Timestamp(1_790_000_000_000_000), blake3::Hasher::new().finalize_xof());
+        let at = Timestamp(1_790_000_000_000_000);
+        let random = blake3::Hasher::new().finalize_xof();
         let mut season = Self { seats: SeatLedger::default(), at, random };
         for chunk in chunks(PLAN, &encode_plan(&hall(seats))) {
             season.apply(&SeatCommand::PlanChunk(chunk))?;
@@ -58,12 +59,17 @@ impl Season {
     }
 
     fn buy(&mut self, event: EventId, user: UserId, seats: Vec<SeatIndex>) -> anyhow::Result<()> {
-        let (ms, slot, authorized) = (self.at.as_millis(), event.slot(), PRICE * seats.len() as u64);
-        let (hold, attempt) = (HoldId::new(ms, slot, self.draw()), AttemptId::new(ms, slot, self.draw()));
+        let ms = self.at.as_millis();
+        let slot = event.slot();
+        let authorized = PRICE * seats.len() as u64;
+        let hold = HoldId::new(ms, slot, self.draw());
+        let attempt = AttemptId::new(ms, slot, self.draw());
         let order = OrderId::for_tickets(ms, slot, self.draw());
         // As long and as random as Stripe's ids.
-        let (method, reference) = (format!("pm_{:024x}", self.draw() >> 32), format!("pi_{:024x}", self.draw() >> 32));
-        let (choice, bounds) = (Choice::Chosen { seats, areas: Vec::new() }, HoldBounds::default());
+        let method = format!("pm_{:024x}", self.draw() >> 32);
+        let reference = format!("pi_{:024x}", self.draw() >> 32);
+        let choice = Choice::Chosen { seats, areas: Vec::new() };
+        let bounds = HoldBounds::default();
         let commands = [
             SeatCommand::Hold { request: self.request(), event, hold, user, choice, expect_total: None, promo: None, bounds },
             SeatCommand::PayBegin { request: self.request(), event, hold, user, order, attempt, method },

@@ -14,11 +14,14 @@ pub fn english() -> Texts {
 
 /// The variables of each text and attribute in a file.
 fn outline(source: &str) -> BTreeMap<String, BTreeSet<&str>> {
-    let (mut found, mut message, mut id) = (BTreeMap::<String, BTreeSet<&str>>::new(), "", String::new());
+    let mut found = BTreeMap::<String, BTreeSet<&str>>::new();
+    let mut message = "";
+    let mut id = String::new();
     for line in source.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
         let name = line.split('=').next().unwrap().trim();
         if line.starts_with(char::is_alphabetic) {
-            (message, id) = (name, name.to_owned());
+            message = name;
+            id = name.to_owned();
         } else if name.starts_with('.') {
             id = format!("{message}{name}");
         }
@@ -29,8 +32,10 @@ fn outline(source: &str) -> BTreeMap<String, BTreeSet<&str>> {
 
 /// All texts of a language, with each number up to 12 for all variables. That selects every month and plural.
 fn rendered(language: &str) -> String {
-    let (texts, files) = (Texts::of(language).unwrap(), translations(FILE));
-    let (outline, mut all) = (outline(&files["en"]), String::new());
+    let texts = Texts::of(language).unwrap();
+    let files = translations(FILE);
+    let outline = outline(&files["en"]);
+    let mut all = String::new();
     for number in 1..=12_u8 {
         let args: FluentArgs<'_> = outline.values().flatten().map(|name| (*name, number)).collect();
         all.extend(outline.keys().map(|id| texts.format(id, &args) + "\n"));
@@ -51,7 +56,8 @@ fn every_language_has_the_texts_and_variables_of_english() {
     let files = translations(FILE);
     assert!(translations("site.ftl").keys().all(|language| files.contains_key(language)), "a language of the shop has no {FILE}");
     for (language, source) in &files {
-        let (own, original) = (outline(source), outline(&files["en"]));
+        let own = outline(source);
+        let original = outline(&files["en"]);
         original.keys().chain(own.keys()).for_each(|id| assert_eq!(own.get(id), original.get(id), "{language}: {id}"));
         assert!(!rendered(language).contains('{'));
     }

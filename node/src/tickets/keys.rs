@@ -87,7 +87,8 @@ pub fn from_keyboard_input(text: &str) -> String {
     // Some scanners send the type of the symbol first, such as `]Q3`.
     let text = text.strip_prefix(']').and_then(|rest| rest.get(2..)).unwrap_or(text);
     let text = text.trim_end_matches(|one: char| one.is_control() || one == ' ');
-    let (text, added) = (text.to_ascii_uppercase(), text.len().saturating_sub(CODE_CHARS));
+    let added = text.len().saturating_sub(CODE_CHARS);
+    let text = text.to_ascii_uppercase();
     text.strip_prefix(&" ".repeat(added)).unwrap_or(&text).to_owned()
 }
 

@@ -160,7 +160,8 @@ impl Page {
 
     /// Writes the PDF file.
     fn finish(self, printed: &Printed<'_>) -> Option<Vec<u8>> {
-        let (mut pdf, mut next) = (Pdf::new(), Ref::new(1));
+        let mut pdf = Pdf::new();
+        let mut next = Ref::new(1);
         let [catalog, pages, page, content, info] = [(); 5].map(|()| next.bump());
         let fonts = self.fonts.iter().map(|(name, subset)| Some((Name(name.as_bytes()), subset.embed(&mut pdf, &mut next)?)));
         let fonts: Vec<_> = fonts.collect::<Option<_>>()?;
@@ -212,9 +213,11 @@ fn circle(content: &mut Content, x: f32, y: f32, radius: f32) {
 }
 
 fn arrow(content: &mut Content, from: (f32, f32), to: (f32, f32)) {
-    let (dx, dy) = (to.0 - from.0, to.1 - from.1);
+    let dx = to.0 - from.0;
+    let dy = to.1 - from.1;
     let length = dx.hypot(dy).max(0.01);
-    let (ux, uy) = (dx / length * 6.0, dy / length * 6.0);
+    let ux = dx / length * 6.0;
+    let uy = dy / length * 6.0;
     content.move_to(from.0, from.1).line_to(to.0, to.1).stroke();
     content.move_to(to.0 - ux - uy * 0.6, to.1 - uy + ux * 0.6).line_to(to.0, to.1);
     content.line_to(to.0 - ux + uy * 0.6, to.1 - uy - ux * 0.6).stroke();

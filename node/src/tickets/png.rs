@@ -14,7 +14,8 @@ pub fn draw(symbol: &Symbol) -> Option<Vec<u8>> {
     let mut rows = vec![vec![u8::MAX; modules]; modules];
     symbol.runs().for_each(|Run { x, y, length }| rows[y + QUIET][x + QUIET..][..length].fill(0));
     let pixels = rows.iter().flat_map(|row| [row.as_slice(); MODULE]).collect::<Vec<_>>().concat();
-    let (mut png, side) = (Vec::new(), u32::try_from(modules * MODULE).ok()?);
+    let mut png = Vec::new();
+    let side = u32::try_from(modules * MODULE).ok()?;
     let mut encoder = Encoder::new(&mut png, side, side);
     encoder.set_depth(BitDepth::One);
     encoder.set_compression(Compression::Fast);

@@ -135,7 +135,8 @@ fn plan() -> Plan {
 
 #[test]
 fn a_code_has_the_signed_content_and_fits_a_small_symbol() {
-    let (keys, pass) = (keyring(1, 1), pass());
+    let keys = keyring(1, 1);
+    let pass = pass();
     let code = keys.sign(&pass);
     assert_eq!(keys.verify(&code), Some(pass));
     assert_eq!((code.len(), Symbol::of(&code).unwrap().width), (176, 45));
@@ -170,14 +171,17 @@ fn a_code_signed_with_another_key_is_invalid() {
     let stranger = Keyring::new(&[43; 32], &TicketKeys::default()).unwrap();
     assert_eq!(own.verify(&stranger.sign(&pass())), None);
     // With the id of our key, but signed with the other one.
-    let (ours, theirs) = (base45::decode(&own.sign(&pass())).unwrap(), base45::decode(&stranger.sign(&pass())).unwrap());
+    let ours = base45::decode(&own.sign(&pass())).unwrap();
+    let theirs = base45::decode(&stranger.sign(&pass())).unwrap();
     let mixed = [&ours[..53], &theirs[53..]].concat();
     assert_eq!(own.verify(&base45::encode(&mixed)), None);
 }
 
 #[test]
 fn keys_change_by_epoch() {
-    let (first, second, third) = (keyring(1, 1), keyring(2, 1), keyring(3, 3));
+    let first = keyring(1, 1);
+    let second = keyring(2, 1);
+    let third = keyring(3, 3);
     assert_eq!(first.verify(&second.sign(&pass())), Some(pass()), "codes of the next epoch are accepted in advance");
     assert_eq!(second.verify(&first.sign(&pass())), Some(pass()), "codes of the previous epoch stay valid");
     assert_eq!(third.verify(&second.sign(&pass())), None, "codes of a removed epoch are invalid");
@@ -194,7 +198,9 @@ fn squares(svg: &str) -> (usize, BTreeSet<(usize, usize)>) {
         let (x, rest) = run.split_once(' ').unwrap();
         let (y, rest) = rest.split_once('h').unwrap();
         let length = rest.split_once('v').unwrap().0;
-        let (x, y, length): (usize, usize, usize) = (x.parse().unwrap(), y.parse().unwrap(), length.parse().unwrap());
+        let x: usize = x.parse().unwrap();
+        let y: usize = y.parse().unwrap();
+        let length: usize = length.parse().unwrap();
         dark.extend((x..x + length).map(|x| (x, y)));
     }
     (side, dark)
@@ -202,7 +208,10 @@ fn squares(svg: &str) -> (usize, BTreeSet<(usize, usize)>) {
 
 #[test]
 fn an_independent_reader_reads_the_drawing() {
-    let (ticket, event, venue, plan) = (ticket(), event(), venue(), plan());
+    let ticket = ticket();
+    let event = event();
+    let venue = venue();
+    let plan = plan();
     let code = keyring(1, 1).sign(&pass());
     let printed =
         Printed { texts: &english(), ticket: &ticket, event: &event, venue: &venue, plan: &plan, symbol: &Symbol::of(&code).unwrap() };
@@ -232,7 +241,9 @@ fn the_fonts_have_latin_greek_and_cyrillic_and_replace_other_letters() {
 
 #[test]
 fn any_name_and_any_place_give_a_small_page() {
-    let (venue, plan, symbol) = (&venue(), &plan(), &Symbol::of(&keyring(1, 1).sign(&pass())).unwrap());
+    let venue = &venue();
+    let plan = &plan();
+    let symbol = &Symbol::of(&keyring(1, 1).sign(&pass())).unwrap();
     let standing = |area| TicketRecord { seat: None, area: Some(AreaIndex(area)), ..ticket() };
     for (ticket, name) in [(&ticket(), event().name), (&standing(0), "\u{1f3ab}\0".into()), (&standing(9), "W".repeat(200))] {
         let page = pdf::draw(&Printed { texts: &english(), ticket, event: &Event { name, ..event() }, venue, plan, symbol }, &[]).unwrap();
@@ -242,7 +253,9 @@ fn any_name_and_any_place_give_a_small_page() {
 
 #[test]
 fn a_page_has_the_type_and_the_price_and_no_date_that_is_unknown() {
-    let ((ticket, event), venue, plan) = (child_ticket(), venue(), plan());
+    let (ticket, event) = child_ticket();
+    let venue = venue();
+    let plan = plan();
     let page = |texts: &Texts, event: &Event| {
         let printed = Printed { texts, ticket: &ticket, event, venue: &venue, plan: &plan, symbol: &Symbol::of("code").unwrap() };
         printed.starts() + &pdf::details(&printed).join("\n")

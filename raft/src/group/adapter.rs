@@ -108,7 +108,8 @@ impl Adapter {
     fn apply_entry(&mut self, entry: RaftEntry, awaited: bool) -> io::Result<Replies> {
         // The groups of every later incarnation start with a snapshot, which has its number.
         self.context.incarnation.set_once(0);
-        let (id, payload) = (entry.log_id, entry.payload);
+        let id = entry.log_id;
+        let payload = entry.payload;
         let (replies, bytes) = match payload {
             EntryPayload::Blank => (Replies::default(), 0),
             EntryPayload::Normal(batch) => self.apply_batch(id.index, &batch, awaited)?,

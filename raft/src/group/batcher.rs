@@ -129,7 +129,9 @@ impl InFlight {
                 self.core.batches.count(self.begun.elapsed());
                 self.core.batched.fetch_add(self.commands.len() as u64, Relaxed);
                 for (ordinal, (pending, reply)) in (0u32..).zip(self.commands.drain(..).zip(replies)) {
-                    let (group, index, request_id) = (self.core.id, position.index, pending.request);
+                    let group = self.core.id;
+                    let index = position.index;
+                    let request_id = pending.request;
                     tracing::debug!(target: LOG_TARGET, %group, index, ordinal, %request_id, "committed");
                     pending.complete(Ok(Committed { position, ordinal, at_us, reply }));
                 }
@@ -162,7 +164,8 @@ async fn propose(core: &Arc<GroupCore>, raft: &Raft, commands: Vec<Pending>, slo
     let stamp = core.progress.clock.next(now_us.max(core.time.observed_us() + 1));
     let batch = encode_batch(stamp, commands.iter().map(|pending| pending.command.clone()).collect());
     let traced = commands.iter().filter(|pending| !pending.span.is_disabled());
-    let (batch_size, index) = (commands.len(), tracing::field::Empty);
+    let batch_size = commands.len();
+    let index = tracing::field::Empty;
     let spans = traced.map(|pending| debug_span!(target: LOG_TARGET, parent: &pending.span, "commit", batch_size, index)).collect();
     let flight = InFlight { core: core.clone(), begun: Instant::now(), commands, spans, _slot: slot };
     let callback = Callback::new(move |result| flight.complete(result));

@@ -393,7 +393,8 @@ fn own_report(raft: &Raft) -> Option<Report> {
         let acked = metrics.last_quorum_acked.as_ref()?;
         Instant::now().checked_sub(openraft::Instant::elapsed(&**acked))?
     };
-    let (vote, committed) = (vote(&metrics.vote), metrics.local_committed.as_ref().map(entry_id));
+    let vote = vote(&metrics.vote);
+    let committed = metrics.local_committed.as_ref().map(entry_id);
     let committed = committed.filter(|committed| (committed.term, committed.node) == (vote.term, vote.node));
     Some(Report { confirmed, committed: committed.map(|committed| committed.index) })
 }

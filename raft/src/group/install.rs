@@ -66,7 +66,8 @@ async fn fetch(core: &Arc<GroupCore>, from: u64, offer: &proto::SnapshotOffer) -
     let arriving = match &mut *slot {
         Some(arriving) => arriving,
         none => {
-            let (store, offer) = (core.snapshots.clone(), offer.clone());
+            let store = core.snapshots.clone();
+            let offer = offer.clone();
             none.insert(blocking(core.context.inline, move || store.begin_receive(&offer)).await?)
         }
     };
@@ -84,7 +85,8 @@ async fn fetch(core: &Arc<GroupCore>, from: u64, offer: &proto::SnapshotOffer) -
             return Err(error);
         }
     }
-    let (store, whole) = (core.snapshots.clone(), slot.take());
+    let store = core.snapshots.clone();
+    let whole = slot.take();
     let take_over = blocking(core.context.inline, move || whole.map(|whole| store.finish_receive(whole)).transpose());
     let kept = with_keep_alive(core, from, offer, take_over).await?;
     kept.ok_or_else(|| std::io::Error::other("the received snapshot is missing"))

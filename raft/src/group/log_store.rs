@@ -116,7 +116,8 @@ impl RaftLogStorage<Config> for LogStore {
 
     async fn save_vote(&mut self, new: &RaftVote) -> Result<(), io::Error> {
         let (done, saved) = oneshot::channel();
-        let (vote, synced) = (vote(new), self.synced.clone());
+        let vote = vote(new);
+        let synced = self.synced.clone();
         self.log.save_vote(
             vote,
             Box::new(move |result| {
@@ -152,7 +153,9 @@ impl RaftLogStorage<Config> for LogStore {
             self.progress.clock.note(stamp);
         }
         // The entries come from the leader that the saved vote is for, or from this node if there is no vote yet.
-        let (vote, last, synced) = (self.log.state().vote, entries.last().map(|entry| entry.id), self.synced.clone());
+        let vote = self.log.state().vote;
+        let last = entries.last().map(|entry| entry.id);
+        let synced = self.synced.clone();
         self.log.append(
             entries,
             Box::new(move |result| {

@@ -179,7 +179,8 @@ impl View {
     fn of(core: &GroupCore, raft: &Raft) -> Self {
         let receiver = raft.metrics();
         let metrics = receiver.borrow_watched();
-        let (stored, last) = (&metrics.membership_config, metrics.last_log_index.unwrap_or(0));
+        let stored = &metrics.membership_config;
+        let last = metrics.last_log_index.unwrap_or(0);
         let nodes: BTreeSet<u64> = stored.nodes().map(|(node, _)| *node).collect();
         let matched = |node: u64| {
             let matched = metrics.replication.as_ref().and_then(|all| all.get(&node)).and_then(Option::as_ref);

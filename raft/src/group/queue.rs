@@ -398,7 +398,8 @@ mod tests {
 
     #[test]
     fn a_pace_delays_batches_until_it_ends() {
-        let (queue, start) = (Queue::new(9, 9, 2), Instant::now());
+        let queue = Queue::new(9, 9, 2);
+        let start = Instant::now();
         let at = |ms| start + Duration::from_millis(ms);
         let mut callers = Vec::new();
         // Adds commands. Returns the size of the next batch, or the time for which it waits.

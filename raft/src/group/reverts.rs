@@ -28,7 +28,9 @@ use crate::proto::{self, refused::Reason};
 /// # Errors
 /// The refusal to respond with. If the reverted node is this one, it is expelled.
 pub fn check_append(core: &GroupCore, append: &proto::Append) -> Result<(), proto::Refused> {
-    let (state, vote, group) = (core.group_log.state(), append.vote.unwrap_or_default(), core.id);
+    let state = core.group_log.state();
+    let vote = append.vote.unwrap_or_default();
+    let group = core.id;
     if Some(Vote { term: vote.term, node: vote.node, committed: vote.committed }) < state.vote {
         // The sender no longer leads, which Raft tells it.
         return Ok(());
@@ -51,7 +53,8 @@ pub fn check_append(core: &GroupCore, append: &proto::Append) -> Result<(), prot
         return refuse(Reason::Other, format!("the leader of {group} lacks committed entries: a reverted node took part in its election"));
     }
     // Purged entries cannot be compared. But they were committed, which the leader that created them knows, unless it has forgotten it.
-    let (confirmed, purged) = (append.committed.map(|id| id.index), state.purged.map(|id| id.index));
+    let confirmed = append.committed.map(|id| id.index);
+    let purged = state.purged.map(|id| id.index);
     let mut own = append.entries.iter().filter(|entry| (entry.term, entry.node) == (vote.term, vote.node));
     if own.any(|entry| confirmed < Some(entry.index) && Some(entry.index) <= purged) {
         return Err(refusal(Reason::Other, "the call is outdated: its entries are committed and purged"));

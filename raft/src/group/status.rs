@@ -124,7 +124,8 @@ pub struct NodeStatus {
 
 /// The current status of a group.
 pub fn of_group(core: &GroupCore) -> GroupStatus {
-    let (state, leader) = (core.group_log.state(), core.leader_with_quorum());
+    let state = core.group_log.state();
+    let leader = core.leader_with_quorum();
     let mut status = GroupStatus {
         group: core.id,
         role: Role::Stopped,

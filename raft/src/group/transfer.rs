@@ -41,7 +41,8 @@ impl Group {
         wait_for(CATCH_UP_MAX, || applied().is_some_and(|applied| self.applied().saturating_sub(applied) <= BEHIND_MAX)).await?;
 
         core.queue.hold(Instant::now() + CATCH_UP_MAX + HOLD_MAX);
-        let (metrics, mut leadership) = (raft.metrics(), core.watch_leadership());
+        let metrics = raft.metrics();
+        let mut leadership = core.watch_leadership();
         let is_committed = || {
             let metrics = metrics.borrow_watched();
             metrics.local_committed.as_ref().map(|committed| committed.index) == metrics.last_log_index

@@ -39,7 +39,8 @@ impl Extent {
     /// The part of this extent within `first..=last`, if any.
     fn cut(mut self, first: u64, last: u64) -> Option<Self> {
         let all = self.count();
-        (self.first, self.last) = (self.first.max(first), self.last.min(last));
+        self.first = self.first.max(first);
+        self.last = self.last.min(last);
         if self.first > self.last {
             return None;
         }

@@ -69,7 +69,8 @@ impl Header {
             return None;
         }
         let body_bytes = reader.u32()?;
-        let (segment, sequence) = (reader.u64()?, reader.u64()?);
+        let segment = reader.u64()?;
+        let sequence = reader.u64()?;
         let kind = match reader.u32()? {
             1 => FrameKind::Checkpoint,
             2 => FrameKind::Records,
@@ -307,11 +308,13 @@ pub(super) fn entry_length(body: &[u8], at: usize) -> Option<u32> {
 }
 
 fn record(reader: &mut Reader<'_>) -> Option<Record> {
-    let (kind, group) = (reader.u8()?, reader.u32()?);
+    let kind = reader.u8()?;
+    let group = reader.u32()?;
     Some(match kind {
         1 | 2 => {
             let first = reader.id()?;
-            let (count, bytes) = (reader.u32()?, reader.u32()? as usize);
+            let count = reader.u32()?;
+            let bytes = reader.u32()? as usize;
             let start = reader.at;
             for _ in 0..count {
                 let length = reader.u32()? as usize;

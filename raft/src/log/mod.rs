@@ -157,7 +157,8 @@ impl Log {
         // depends on it.
         let length = usize::try_from(tail.end - tail.last_frame).expect("a frame fits into memory");
         let mut frame = vec![0; length];
-        let (file, path) = (&tail.segment.file, shared.segments.path(tail.number));
+        let file = &tail.segment.file;
+        let path = shared.segments.path(tail.number);
         file.read_at(tail.last_frame, &mut frame).map_err(|error| LogError::io("read", &path, error))?;
         file.write_at(tail.last_frame, &frame).map_err(|error| LogError::io("write", &path, error))?;
         file.sync_data().map_err(|error| LogError::io("sync", &path, error))?;

@@ -47,7 +47,8 @@ pub(super) fn read_locations(shared: &Shared, group: u32, places: &[(EntryId, Sl
     while let Some((first, place)) = rest.first() {
         let count = span(rest);
         let (now, later) = rest.split_at(count);
-        let (start, end) = (place.offset(), end(now[count - 1].1));
+        let start = place.offset();
+        let end = end(now[count - 1].1);
         let bytes = read_span(shared, group, place.segment(), start, end).map_err(|error| UnreadableEntry {
             index: first.index,
             place: *place,
@@ -71,7 +72,8 @@ pub(super) fn read_locations(shared: &Shared, group: u32, places: &[(EntryId, Sl
 fn span(places: &[(EntryId, Slot)]) -> usize {
     let first = places[0].1;
     let joins = |pair: &[(EntryId, Slot)]| {
-        let (before, next) = (pair[0].1, pair[1].1);
+        let before = pair[0].1;
+        let next = pair[1].1;
         let near = next.offset() >= end(before) && next.offset() - end(before) <= GAP_MAX;
         next.segment() == first.segment() && near && end(next) - first.offset() <= SPAN_MAX
     };

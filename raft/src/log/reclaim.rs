@@ -82,7 +82,9 @@ impl Writer {
 
     /// Reads about one frame of live entries from the segment.
     fn gather(&self, segment: u64) -> Vec<Move> {
-        let (mut moves, mut bytes, bytes_max) = (Vec::new(), 0, self.frame_bytes());
+        let mut moves = Vec::new();
+        let mut bytes = 0;
+        let bytes_max = self.frame_bytes();
         for (group, durable) in &self.groups {
             let cell = self.shared.cell(*group);
             for extent in durable.extents().filter(|extent| extent.segment == segment) {
@@ -116,7 +118,8 @@ impl Writer {
     fn write_moves(&mut self, moves: &[Move]) -> Result<(), LogError> {
         let body = moves.iter().map(|one| format::entries_bytes(&one.entries)).sum();
         self.ensure_room(format::frame_bytes(body))?;
-        let (segment, mut at) = (self.active.number, self.active.offset + format::HEADER as u64);
+        let segment = self.active.number;
+        let mut at = self.active.offset + format::HEADER as u64;
         self.builder.start(segment);
         for one in moves {
             self.builder.entries(one.group, &one.entries, true);

@@ -78,7 +78,8 @@ pub(super) fn recover(segments: &BTreeMap<u64, Segment>) -> Result<Option<Recove
             return Err(replay.damaged(empty, 0, "no valid checkpoint, but a newer segment exists"));
         }
         if let Some(found) = replay.segment(*number, segment, previous)? {
-            (tail, unused) = (Some(found), None);
+            tail = Some(found);
+            unused = None;
         }
     }
     let Some(tail) = tail else { return Ok(None) };
@@ -105,7 +106,10 @@ impl Replay {
     /// Replays one segment. `None` if it has no frame. `previous` is the number of the segment before, and where its frames end.
     fn segment(&mut self, number: u64, segment: &Segment, previous: Option<(u64, u64)>) -> Result<Option<Tail>, LogError> {
         let mut window = Window::new(number, segment);
-        let (mut at, mut last_frame, mut frames, mut sealed) = (0, 0, 0, false);
+        let mut at = 0;
+        let mut last_frame = 0;
+        let mut frames = 0;
+        let mut sealed = false;
         while let Some((header, body)) = window.frame(at)? {
             let expected = self.sequence.map(|last| last + 1);
             if expected.is_some_and(|expected| expected != header.sequence) {
@@ -139,7 +143,8 @@ impl Replay {
 
     /// Checks the bytes after the last valid frame of a segment, from `end` on: they must not contain a later frame.
     fn check_end(&self, window: &mut Window<'_>, end: u64) -> Result<(), LogError> {
-        let (number, next) = (window.number, self.sequence.map_or(0, |last| last + 1));
+        let number = window.number;
+        let next = self.sequence.map_or(0, |last| last + 1);
         if let Some(torn) = window.header(end)? {
             if self.sequence.is_some() && torn.sequence != next {
                 let detail = format!("frame {next} is missing, but damaged frame {} follows", torn.sequence);
@@ -320,7 +325,9 @@ impl RecoveredGroup {
     /// The durable state that the writer continues with.
     pub fn durable(&self) -> Durable {
         let mut durable = Durable::default();
-        (durable.vote, durable.purged, durable.committed) = (self.vote, self.purged, self.committed);
+        durable.vote = self.vote;
+        durable.purged = self.purged;
+        durable.committed = self.committed;
         for (id, slot) in self.entries() {
             durable.append(slot.segment(), id, 1, slot.length() as u64);
         }

@@ -87,7 +87,9 @@ impl Salvage {
     /// `Damaged` if the bytes have changed since the log was opened, or `Io`.
     pub fn read(&self, group: u32, range: std::ops::Range<u64>, bytes_max: usize) -> Result<Vec<Entry>, LogError> {
         let Some(known) = self.groups.get(&group) else { return Ok(Vec::new()) };
-        let (mut bytes, mut next, mut wanted) = (0, range.start, Vec::new());
+        let mut bytes = 0;
+        let mut next = range.start;
+        let mut wanted = Vec::new();
         for (&index, place) in known.range(range) {
             bytes += place.slot.length();
             if index != next || (bytes > bytes_max && !wanted.is_empty()) {

@@ -73,7 +73,10 @@ pub(super) enum Step {
 impl Writer {
     /// A writer that continues at the end of `active`.
     pub fn new(shared: Arc<Shared>, groups: DurableGroups, active: ActiveSegment, sequence: u64) -> Self {
-        let (batch, held, builder, running) = (VecDeque::new(), BTreeMap::new(), FrameBuilder::default(), shared.loop_guard());
+        let batch = VecDeque::new();
+        let held = BTreeMap::new();
+        let builder = FrameBuilder::default();
+        let running = shared.loop_guard();
         Self { shared, groups, active, next: None, sequence, batch, held, builder, relocation: true, stopped: false, _running: running }
     }
 
@@ -214,7 +217,8 @@ impl Writer {
 
     /// Activates a new segment. It can be called again after it failed on a full disk.
     fn next_segment(&mut self, bytes: u64) -> Result<(), LogError> {
-        let (number, options) = (self.active.number + 1, &self.shared.options);
+        let number = self.active.number + 1;
+        let options = &self.shared.options;
         if self.next.is_none() {
             let bytes_min = self.checkpoint_bytes() + bytes + ALIGN;
             let segment = self.shared.segments.start(number, bytes_min, options.short_segment_bytes)?;
@@ -265,7 +269,8 @@ impl Writer {
 
     /// Writes and syncs the frame that was built.
     pub(super) fn put(&mut self, kind: FrameKind) -> Result<(), LogError> {
-        let (active, stats) = (&mut self.active, &self.shared.stats);
+        let active = &mut self.active;
+        let stats = &self.shared.stats;
         let frame = self.builder.finish(self.sequence, kind);
         let path = || self.shared.segments.path(active.number);
         crash_point!("log.before_write");
@@ -322,7 +327,8 @@ impl Writer {
         let durable: &mut Durable = self.groups.entry(cell.group).or_default();
         match &op.kind {
             OpKind::Entries { entries, serial, .. } => {
-                let (first, count) = (entries[0].id, entries.len() as u64);
+                let first = entries[0].id;
+                let count = entries.len() as u64;
                 let bytes: usize = entries.iter().map(|entry| entry.payload.len()).sum();
                 durable.append(segment, first, count, bytes as u64);
                 add(&self.shared.stats.entries, count);

@@ -21,7 +21,8 @@ const ALIVE: Duration = Duration::from_millis(2500);
 pub async fn run(groups: Vec<Arc<GroupCore>>, peers: Arc<PeerClient>, log: Log, spread_after: Duration) {
     let mut ticks = interval(POLL_INTERVAL);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
-    let (mut backoff, mut next_at) = (POLL_INTERVAL, Instant::now());
+    let mut backoff = POLL_INTERVAL;
+    let mut next_at = Instant::now();
     loop {
         ticks.tick().await;
         if log.writable() && Instant::now() < next_at {

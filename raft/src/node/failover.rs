@@ -30,7 +30,8 @@ pub async fn run(groups: Vec<Arc<GroupCore>>, peers: Arc<PeerClient>) {
 /// Whether this node must deny a pre-vote. openraft does not renew a lease that was ended, so a follower that was mistaken once would
 /// otherwise support every later candidate of this term.
 pub fn follows_live_leader(core: &GroupCore) -> bool {
-    let (leadership, timeout) = (core.leadership(), Duration::from_millis(core.tuning.election_min_ms));
+    let leadership = core.leadership();
+    let timeout = Duration::from_millis(core.tuning.election_min_ms);
     let is_reachable = !leadership.is_leader && leadership.leader.is_some_and(|leader| !core.peers.is_refusing(leader.0));
     is_reachable && core.contact_age().is_some_and(|age| age < timeout)
 }

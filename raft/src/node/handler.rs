@@ -138,7 +138,8 @@ impl Handler {
             AppendEntriesResponse::Conflict => (appended::Result::Conflict, None, None),
             AppendEntriesResponse::HigherVote(vote) => (appended::Result::HigherVote, None, Some(vote)),
         };
-        let (matched, higher) = (matched.as_ref().map(Into::into), higher.as_ref().map(Into::into));
+        let matched = matched.as_ref().map(Into::into);
+        let higher = higher.as_ref().map(Into::into);
         Ok(reply::Body::Appended(proto::Appended { result: result.into(), matched, higher, applied: core.progress.applied() }))
     }
 

@@ -60,7 +60,9 @@ pub async fn ping(peers: Arc<PeerClient>, time: Arc<ClusterTime>, groups: Vec<Ar
         }
         let own = comparison.begin();
         let calls = peers.others().map(|peer| {
-            let (peers, time, own) = (&peers, &time, &own);
+            let peers = &peers;
+            let time = &time;
+            let own = &own;
             async move { (peer, ping_one(peers, time, peer, own).await) }
         });
         let mut responses: Vec<PeerDigests> = Vec::new();
@@ -114,7 +116,8 @@ async fn ping_one(
 
 /// Pings nodes whose start is not checked yet, without waiting for the next round: they cannot take part until then.
 pub async fn check_starts(peers: Arc<PeerClient>, time: Arc<ClusterTime>) {
-    let (mut pings, mut next_at) = (FuturesUnordered::new(), Instant::now());
+    let mut pings = FuturesUnordered::new();
+    let mut next_at = Instant::now();
     loop {
         let unknown = async {
             sleep_until(next_at).await;

@@ -276,7 +276,8 @@ impl Inner {
         let (listener, address) = bind(options.listen).await?;
         peers.apply_book();
         let time = Arc::new(ClusterTime::new(env.clock.clone(), peers.book().current().members.len()));
-        let (building, housekeeping) = (Arc::new(Semaphore::new(1)), Arc::new(Notify::new()));
+        let building = Arc::new(Semaphore::new(1));
+        let housekeeping = Arc::new(Notify::new());
         let every = SnapshotEvery { entries: options.tuning.snapshot_every_entries, bytes: options.tuning.snapshot_every_bytes };
         let mut groups = BTreeMap::new();
         for (id, snapshots) in snapshots {
@@ -291,12 +292,14 @@ impl Inner {
                 building: building.clone(),
                 inline: env.inline_blocking,
             };
-            let (tuning, founders) = (options.tuning.clone(), founders[&id].clone());
+            let tuning = options.tuning.clone();
+            let founders = founders[&id].clone();
             let parts = Parts { id, node: options.node, tuning, founders, context, peers: peers.clone(), runtime: Handle::current() };
             groups.insert(id, Arc::new(GroupCore::new(parts)));
         }
         learn_incarnation(&incarnation, &groups);
-        let (blobs, calls) = (BlobServer::default(), Arc::new(Calls::new(peers.clone(), time.clone())));
+        let blobs = BlobServer::default();
+        let calls = Arc::new(Calls::new(peers.clone(), time.clone()));
         let handler = Arc::new(Handler { peers: peers.clone(), groups: groups.clone(), time, log: log.clone(), blobs, calls, bootstrap });
         let inner = Arc::new(Self { node: options.node, groups, peers, log, handler, address, running: Running::default() });
         if let Some(listener) = listener {
@@ -435,7 +438,8 @@ impl crate::log::Spawn for InPlace {
 
 /// Opens the snapshots of all groups.
 fn open_snapshots(options: &RaftOptions, env: &Env) -> Result<BTreeMap<GroupId, Arc<Store>>, StartError> {
-    let (dir, idle_max) = (snapshot_dir(&options.data_dir), options.tuning.follower_idle_max);
+    let dir = snapshot_dir(&options.data_dir);
+    let idle_max = options.tuning.follower_idle_max;
     env.disk.create_dir_all(&dir).map_err(StartError::io("create the directory of snapshots"))?;
     let open = |id: &GroupId| Ok((*id, Arc::new(Store::open(env.disk.clone(), &dir, &options.cluster, *id)?.with_idle_max(idle_max))));
     options.groups.iter().map(open).collect::<std::io::Result<_>>().map_err(StartError::io("read the snapshots"))

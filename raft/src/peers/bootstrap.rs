@@ -179,7 +179,8 @@ impl Bootstrap {
         if self.founders.is_empty() {
             return Err(BootstrapError::Refused(format!("n{} is not listed in [[members]], so it cannot found a cluster", self.node())));
         }
-        let (mut directories, mut missing) = (vec![self.peers.identity().directory], None);
+        let mut directories = vec![self.peers.identity().directory];
+        let mut missing = None;
         for (peer, found) in self.discover().await {
             match found {
                 Ok(found) => match ClusterId::from_wire(found.cluster_id) {

@@ -200,7 +200,8 @@ impl Calls {
     /// Takes a piece off an answer, and keeps the rest under a new number. So a repeated call for a piece fails, and skips none.
     fn first_piece(&self, mut answer: Answer) -> proto::CallPiece {
         let data = answer.first.split_to(answer.first.len().min(PIECE_BYTES_MAX));
-        let (ends_message, mut rest) = (answer.first.is_empty(), 0);
+        let ends_message = answer.first.is_empty();
+        let mut rest = 0;
         if !ends_message || answer.more.is_some() {
             // Another start of this node has other numbers.
             rest = (self.peers.boot().nonce >> 2) + self.last_answer.fetch_add(1, Relaxed) + 1;

@@ -89,9 +89,12 @@ impl PeerClient {
         synced: SyncedGroups,
         refusals: Arc<Refusals>,
     ) -> Self {
-        let (cluster, node) = (Bytes::copy_from_slice(identity.cluster.0.as_bytes()), identity.node.0);
-        let (health, expelled) = (Mutex::new(BTreeMap::new()), OnceLock::new());
-        let (incarnation, settings) = (Arc::default(), Settings::default());
+        let cluster = Bytes::copy_from_slice(identity.cluster.0.as_bytes());
+        let node = identity.node.0;
+        let health = Mutex::new(BTreeMap::new());
+        let expelled = OnceLock::new();
+        let incarnation = Arc::default();
+        let settings = Settings::default();
         let builds = Builds::default();
         let peers = Self {
             transport,
@@ -333,7 +336,8 @@ impl PeerClient {
 
     /// Checks that the caller's start is admitted, and that the call is meant for this start.
     fn admit_start(&self, request: &proto::Request) -> Result<(), proto::Refused> {
-        let (from, start) = (request.from, request.from_start);
+        let from = request.from;
+        let start = request.from_start;
         let known = self.records.admission(from, start);
         if known == Admission::NotYet {
             self.records.request_ping(from);
@@ -377,7 +381,9 @@ impl PeerClient {
 
     /// Adds the identity of this node to a response for this start of a peer.
     pub fn reply(&self, to: u64, to_start: u64, group: u32, body: reply::Body) -> PeerReply {
-        let (synced, incarnation, level) = (self.synced.of(group), self.incarnation.to_wire(), self.builds.own);
+        let synced = self.synced.of(group);
+        let incarnation = self.incarnation.to_wire();
+        let level = self.builds.own;
         let remembered = self.records.remembered(to, to_start, group);
         PeerReply(proto::Reply { from: self.node, synced, remembered, incarnation, level, body: Some(body) })
     }

@@ -220,7 +220,8 @@ impl Record {
             return Ok(());
         }
         if boot.number <= self.boot.number {
-            let (number, last) = (boot.number, self.boot.number);
+            let number = boot.number;
+            let last = self.boot.number;
             return Err(format!("the data directory is a copy: this is start {number}, but start {last} of the node already took part"));
         }
         let found: BTreeMap<u32, Synced> = from_wire(&introduction.groups).collect();

@@ -160,7 +160,9 @@ impl Store {
     }
 
     fn empty(disk: Arc<dyn Disk>, dir: &Path, cluster: &ClusterName, group: GroupId) -> Self {
-        let (kept, sending, lack_logged) = (Mutex::new(Vec::new()), Mutex::new(None), Mutex::new(None));
+        let kept = Mutex::new(Vec::new());
+        let sending = Mutex::new(None);
+        let lack_logged = Mutex::new(None);
         Self { disk, dir: dir.to_owned(), cluster: cluster.clone(), group, kept, sending, idle_max: Duration::ZERO, lack_logged }
     }
 

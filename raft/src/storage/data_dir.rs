@@ -150,7 +150,8 @@ impl DataDir {
     /// Index of the last batch in the log with a stamp of this time or earlier; 0 if there is none. All batches before it count too, even
     /// those with a later stamp from a fast clock.
     fn last_before(&self, group: GroupId, at_us: u64) -> Result<u64, DataDirError> {
-        let (mut next, mut found) = (self.range(group).0, 0);
+        let mut next = self.range(group).0;
+        let mut found = 0;
         loop {
             let entries = self.entries(group, next, ENTRIES_AT_ONCE)?;
             let Some(last) = entries.last() else { return Ok(found) };

@@ -105,7 +105,8 @@ impl History {
     /// If the log cannot be read.
     pub fn last_stamp_us(&self) -> io::Result<u64> {
         let base = self.base();
-        let (mut end, first) = (self.last() + 1, base.as_ref().map_or(0, |base| base.last.index) + 1);
+        let mut end = self.last() + 1;
+        let first = base.as_ref().map_or(0, |base| base.last.index) + 1;
         while end > first {
             let start = end.saturating_sub(64).max(first);
             let mut stamps = Vec::new();

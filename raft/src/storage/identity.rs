@@ -214,7 +214,8 @@ mod tests {
     #[test]
     fn each_start_has_a_number_and_a_nonce_and_the_directory_id_stays() {
         let dir = tempfile::tempdir().unwrap();
-        let (first, second) = (claim(dir.path(), "a", 1).unwrap(), claim(dir.path(), "a", 1).unwrap());
+        let first = claim(dir.path(), "a", 1).unwrap();
+        let second = claim(dir.path(), "a", 1).unwrap();
         assert_eq!((first.boot.number, second.boot.number), (1, 2));
         assert_ne!(first.boot.nonce, second.boot.nonce);
         assert_eq!(first.directory, second.directory);

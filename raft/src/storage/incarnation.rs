@@ -42,7 +42,9 @@ mod tests {
 
     #[test]
     fn the_first_known_incarnation_stays() {
-        let (blank, first, second) = (Incarnation::default(), Incarnation::default(), Incarnation::default());
+        let blank = Incarnation::default();
+        let first = Incarnation::default();
+        let second = Incarnation::default();
         first.set_once(0);
         second.set_once(1_700_000_000);
         second.set_once(5);

@@ -67,11 +67,14 @@ impl Rescue {
     }
 
     fn open_on(disk: &Arc<dyn Disk>, dirs: &[PathBuf], groups: impl Iterator<Item = GroupId>) -> Result<Self, RescueError> {
-        let (mut cluster, mut nodes, mut logs) = (None, Vec::new(), Vec::new());
+        let mut cluster = None;
+        let mut nodes = Vec::new();
+        let mut logs = Vec::new();
         for dir in dirs {
             let whose = identity::owner(disk.as_ref(), dir);
             let owner = whose.map_err(|source| RescueError::Io { action: "read the node's identity", dir: dir.clone(), source })?;
-            let (found, node) = ((owner.cluster, owner.cluster_id), owner.node);
+            let found = (owner.cluster, owner.cluster_id);
+            let node = owner.node;
             if *cluster.get_or_insert_with(|| found.clone()) != found {
                 return Err(RescueError::OtherCluster { dir: dir.clone(), first: dirs[0].clone() });
             }
@@ -82,7 +85,8 @@ impl Rescue {
             nodes.push((node, log.bad_frames()));
             logs.push(log);
         }
-        let ((cluster, cluster_id), logs) = (cluster.unwrap_or_else(|| (ClusterName(String::new()), None)), Arc::new(logs));
+        let (cluster, cluster_id) = cluster.unwrap_or_else(|| (ClusterName(String::new()), None));
+        let logs = Arc::new(logs);
         let past = |group| {
             let snapshot = newest(disk, dirs, &cluster, group)?;
             Ok((group, History::merged(group, merge(group, snapshot, &logs)?)))

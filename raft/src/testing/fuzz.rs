@@ -119,7 +119,8 @@ pub fn seeds() -> Vec<(&'static str, Vec<u8>)> {
     let sets = [vec![1, 2, 3], vec![2, 3, 4]].map(|nodes| proto::NodeSet { nodes });
     let membership = proto::Membership { voters: sets.to_vec(), nodes: vec![1, 2, 3, 4] };
     let changed = [&[3][..], &membership.encode_to_vec()].concat();
-    let (vote, last) = (proto::Vote { term: 3, node: 2, committed: true }, proto::LogId { term: 3, node: 2, index: 41 });
+    let vote = proto::Vote { term: 3, node: 2, committed: true };
+    let last = proto::LogId { term: 3, node: 2, index: 41 };
     let entry = |index, payload: &[u8]| proto::Entry { term: 3, node: 2, index, payload: Bytes::copy_from_slice(payload) };
     let entries = vec![entry(42, &batch.0), entry(43, &changed), entry(44, &[1])];
     let append =

@@ -191,10 +191,12 @@ impl ClusterTime {
 
     /// Compares the clocks and corrects cluster time. Called at least once per round of pings.
     pub fn correct(&self) {
-        let (mono_us, wall_us) = (self.mono_us(), self.wall_us());
+        let mono_us = self.mono_us();
+        let wall_us = self.wall_us();
         let mut state = self.state.lock();
         state.slew(mono_us);
-        let (offsets, members) = (state.offsets(mono_us, wall_us), self.members.load(Relaxed));
+        let offsets = state.offsets(mono_us, wall_us);
+        let members = self.members.load(Relaxed);
         let Some((earliest_us, latest_us)) = bounds(&offsets, members) else { return };
         if state.agreed {
             let ahead_us = state.others_us().filter(|other_us| other_us.saturating_sub(state.offset_us) > BEHIND_MAX.as_micros() as i64);
@@ -208,7 +210,8 @@ impl ClusterTime {
     /// Like [`Self::is_agreed`], for the leader of a group with this many voters. A group can have a quorum while most members are away:
     /// other shards may be down, or new nodes not started yet. After `QUORUM_WAIT`, as many clocks as that quorum are enough to begin.
     pub fn agree_among_voters(&self, voters: usize) -> bool {
-        let (mono_us, wall_us) = (self.mono_us(), self.wall_us());
+        let mono_us = self.mono_us();
+        let wall_us = self.wall_us();
         let mut state = self.state.lock();
         if !state.agreed && mono_us - state.comparing_since_us >= QUORUM_WAIT.as_micros() as i64 {
             let offsets = state.offsets(mono_us, wall_us);
@@ -251,7 +254,9 @@ impl State {
     /// Begins with a time in this range. If no other node knows the time, it is better to be late than ahead of every correct clock.
     fn agree(&mut self, earliest_us: i64, latest_us: i64) {
         let begin_us = self.others_us().unwrap_or(earliest_us).clamp(earliest_us, latest_us);
-        (self.agreed, self.offset_us, self.target_us) = (true, begin_us, begin_us);
+        self.agreed = true;
+        self.offset_us = begin_us;
+        self.target_us = begin_us;
     }
 
     fn refuse(&mut self, at_us: u64, now_us: u64) {

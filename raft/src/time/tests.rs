@@ -221,7 +221,8 @@ async fn a_node_catches_up_with_a_stamp_that_was_a_little_ahead() {
     let cluster = Members::new(1);
     cluster.pings(1, &[0]).await;
     for (ahead_us, is_seen) in [(3_000_000, true), (HOUR_US, false)] {
-        let (begun, cause_us) = (Instant::now(), cluster.time.now_us() + ahead_us);
+        let begun = Instant::now();
+        let cause_us = cluster.time.now_us() + ahead_us;
         assert!(!cluster.time.observe(cause_us));
         cluster.time.catch_up().await;
         assert_eq!((cluster.time.observed_us() == cause_us, begun.elapsed() > SLEW_MAX), (is_seen, is_seen));

@@ -81,7 +81,8 @@ impl CallStream {
                 return self.end(status).await;
             }
             let Ok(permit) = room.clone().acquire_owned().await else { return };
-            let (service, responses) = (self.service.clone(), self.responses.clone());
+            let service = self.service.clone();
+            let responses = self.responses.clone();
             tokio::spawn(async move {
                 let reply = service.handle(PeerRequest(request)).await;
                 let frame = proto::Frame { call: frame.call, request: None, reply: Some(reply.0) };

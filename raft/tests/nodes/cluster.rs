@@ -405,10 +405,12 @@ impl Writers {
         let mut writers = Self { stop: Arc::default(), tasks: JoinSet::new(), acknowledged: Arc::default() };
         for (place, node) in nodes.iter().chain(nodes).enumerate() {
             let group = cluster.group(*node, group);
-            let (stop, acknowledged) = (writers.stop.clone(), writers.acknowledged.clone());
+            let stop = writers.stop.clone();
+            let acknowledged = writers.acknowledged.clone();
             let first = (place as u64 + 1) * 1_000_000 + acknowledged.load(Ordering::SeqCst);
             writers.tasks.spawn(async move {
-                let (mut kept, mut unknown) = (BTreeSet::new(), BTreeSet::new());
+                let mut kept = BTreeSet::new();
+                let mut unknown = BTreeSet::new();
                 for number in first.. {
                     if stop.load(Ordering::SeqCst) {
                         break;

@@ -71,7 +71,8 @@ impl State {
 impl StateMachine for Counter {
     fn apply(&mut self, position: Position, stamp: Stamp, commands: &[Bytes], mut replies: Option<&mut Vec<Bytes>>) -> Result<(), Halt> {
         let mut state = self.0.lock();
-        let (last, at_us) = (std::mem::replace(&mut state.last, stamp), stamp.at_us);
+        let last = std::mem::replace(&mut state.last, stamp);
+        let at_us = stamp.at_us;
         assert!(at_us > last.at_us || stamp.resets > last.resets, "time must move on: {stamp:?} after {last:?}");
         assert!(stamp.steady_us >= last.steady_us, "steady time never goes back: {stamp:?} after {last:?}");
         for command in commands {
@@ -108,7 +109,9 @@ impl StateMachine for Counter {
         let numbers = frames.next().ok_or(io::ErrorKind::UnexpectedEof)??;
         let mut numbers = numbers.chunks_exact(8).map(|bytes| u64::from_le_bytes(bytes.try_into().expect("chunks of 8")));
         let mut next = || numbers.next().unwrap_or(0);
-        (state.sum, state.count, state.digest) = (next(), next(), next());
+        state.sum = next();
+        state.count = next();
+        state.digest = next();
         state.last = Stamp { at_us: next(), steady_us: next(), resets: u32::try_from(next()).unwrap_or(0), clock_us: next() };
         state.due_us = Some(next()).filter(|due| *due != 0);
         state.keys = (0..next()).map(|_| (next(), next())).collect();

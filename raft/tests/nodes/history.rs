@@ -53,11 +53,13 @@ fn replayed(dir: &Path) -> (Counter, Stamp) {
     assert_eq!((stopped.cluster.clone(), stopped.node), (cluster_name(), NodeId(1)));
     let history = &stopped.groups[&GROUP];
     let mut counter = Counter(Arc::default());
-    let (mut next, mut last) = (1, Stamp::default());
+    let mut next = 1;
+    let mut last = Stamp::default();
     if let Some(base) = history.base() {
         counter.restore(base.last.index, &mut base.frames().expect("readable")).expect("frames of a counter");
         assert_eq!(counter.digest(), base.digest);
-        (next, last) = (base.last.index + 1, base.stamp);
+        next = base.last.index + 1;
+        last = base.stamp;
     }
     while next <= history.last() {
         for entry in history.entries(next..history.last() + 1, 64).expect("they are there") {
@@ -74,7 +76,8 @@ fn replayed(dir: &Path) -> (Counter, Stamp) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_group_continues_from_a_restored_state_in_a_new_incarnation() {
-    let (old, new) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let old = tempfile::tempdir().unwrap();
+    let new = tempfile::tempdir().unwrap();
     let shown = Arc::default();
     let node = start(old.path(), &shown);
     bootstrap(&node).await;
@@ -113,14 +116,17 @@ async fn a_group_continues_from_a_restored_state_in_a_new_incarnation() {
 /// Gives a stopped node a new disk, on which each group has the restored sum 100.
 fn restore(cluster: &mut Cluster, node: u64) {
     let disk = SimDisk::new();
-    let (shared, id): (Arc<dyn Disk>, _) = (Arc::new(disk.clone()), ClusterId::from_random(7));
+    let shared: Arc<dyn Disk> = Arc::new(disk.clone());
+    let id = ClusterId::from_random(7);
     prepare(&shared, Path::new(DATA_DIR), &cluster_name(), id, NodeId(node), &book(&[1, 2, 3], &[])).expect("it is empty");
     let restored = NewIncarnation { cluster: cluster_name(), incarnation: 1_700_000_000, members: [1, 2, 3].map(NodeId).to_vec() };
     for group in &cluster.groups {
-        let (mut counter, stamp) = (Counter(Arc::default()), Stamp { at_us: 5, steady_us: 5, ..Stamp::default() });
+        let mut counter = Counter(Arc::default());
+        let stamp = Stamp { at_us: 5, steady_us: 5, ..Stamp::default() };
         let position = boxoffice_raft::state_machine::Position { incarnation: 0, group: *group, index: 1 };
         counter.apply(position, stamp, &[Bytes::from_static(b"+100")], None).expect("a number");
-        let (digest, mut frozen) = (counter.digest(), counter.freeze());
+        let digest = counter.digest();
+        let mut frozen = counter.freeze();
         let seed = Seed { group: *group, stamp, digest, state: frozen.as_mut() };
         seed_on(Arc::new(disk.clone()), Path::new(DATA_DIR), &restored, seed).expect("seeded");
     }

@@ -120,7 +120,8 @@ async fn nothing_is_decided_twice(loss: Loss) {
     cluster.start(2);
     cluster.start(3);
     let deadline = Instant::now() + Duration::from_millis(2000);
-    let (two, three) = (cluster.group(2, 0), cluster.group(3, 0));
+    let two = cluster.group(2, 0);
+    let three = cluster.group(3, 0);
     let decided = tokio::join!(two.propose("+100".into(), deadline), three.propose("+200".into(), deadline));
     assert!(decided.0.is_err() && decided.1.is_err(), "decided without what node 3 forgot: {decided:?}");
 
@@ -177,7 +178,8 @@ async fn of_two_processes_with_the_same_data_one_takes_part() {
     cluster.kill(3);
     let deadline = Instant::now() + Duration::from_millis(2000);
     let group = copy.group(GroupId(0)).expect("it has all groups");
-    let (two, other) = (cluster.group(2, 0), group);
+    let two = cluster.group(2, 0);
+    let other = group;
     let decided = tokio::join!(two.propose("+100".into(), deadline), other.propose("+200".into(), deadline));
     assert!(decided.0.is_err() && decided.1.is_err(), "a copy made a majority: {decided:?}");
 }

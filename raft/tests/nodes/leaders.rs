@@ -44,7 +44,8 @@ async fn writes_do_not_wait_for_a_target_that_is_behind() {
     for number in 0..40 {
         cluster.add(1, 0, number).await.expect("taken");
     }
-    let (leader, begun) = (cluster.group(1, 0), Instant::now());
+    let leader = cluster.group(1, 0);
+    let begun = Instant::now();
     let two_writes = async || cluster.add(1, 0, 1).await.and(cluster.add(1, 0, 1).await);
     // Writes that were held could still slip in just before the transfer gives up. A machine that stalls gets further tries.
     loop {

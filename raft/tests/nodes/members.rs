@@ -33,7 +33,8 @@ async fn step(cluster: &Cluster, via: u64, group: u32, shape: &TargetMembers) ->
 
 /// Repeats steps on a node until a group has the target members. Returns the steps.
 async fn change_members(cluster: &Cluster, via: u64, group: u32, shape: &TargetMembers) -> Vec<String> {
-    let (begun, mut done) = (Instant::now(), Vec::new());
+    let begun = Instant::now();
+    let mut done = Vec::new();
     loop {
         match step(cluster, via, group, shape).await {
             Ok(MembershipStep::Done { .. }) => return done,
@@ -121,7 +122,8 @@ async fn leaders_and_dead_nodes_are_removed() {
         cluster.converge(group).await;
     }
     // Two of three nodes are left. No voter is replaced now, because the remaining node could not commit anything.
-    let (stays, dead) = (rest[0], rest[1]);
+    let stays = rest[0];
+    let dead = rest[1];
     cluster.kill(dead);
     cluster.leader(0).await;
     let missing = shape(&[stays, dead, 9], &[stays, dead, 9]);

@@ -104,13 +104,15 @@ async fn without_a_leader_the_deadline_gives_a_definite_refusal() {
     let refuses = || group.propose(Bytes::from_static(b"+7"), Instant::now() + Duration::from_millis(100));
     // Commands sent before the loss of the leader was noticed are unknown. Soon, all errors are definite.
     let begun = Instant::now();
-    let (mut unknown, mut definite) = (0, 0);
+    let mut unknown = 0;
+    let mut definite = 0;
     while definite < 5 {
         match refuses().await {
             Err(error) if error.is_definite() => definite += 1,
             other => {
                 assert_eq!(other, Err(ProposeError::Unknown));
-                (unknown, definite) = (unknown + 1, 0);
+                unknown = unknown + 1;
+                definite = 0;
             }
         }
         assert!(begun.elapsed() < SOON);
@@ -160,7 +162,8 @@ async fn a_forward_lost_before_it_was_sent_is_tried_again() {
             async move { group.propose(Bytes::from_static(b"+7"), Instant::now() + SOON).await }
         });
         // The outcome is unknown if the deadline passes during an attempt to send.
-        let (mut short, begun) = (Err(ProposeError::Unknown), Instant::now());
+        let mut short = Err(ProposeError::Unknown);
+        let begun = Instant::now();
         while short == Err(ProposeError::Unknown) && begun.elapsed() < SOON / 4 {
             short = group.propose(Bytes::from_static(b"+100"), Instant::now() + Duration::from_millis(150)).await;
         }

@@ -14,9 +14,12 @@ use super::cluster::{Cluster, SOON, quick};
 async fn a_read_on_any_node_shows_what_was_acknowledged_before_it() {
     let cluster = Cluster::new(1, quick()).await;
     cluster.add(1, 0, 1).await.expect("healthy");
-    let (acknowledged, stop) = (Arc::new(AtomicU64::new(0)), Arc::new(AtomicBool::new(false)));
+    let acknowledged = Arc::new(AtomicU64::new(0));
+    let stop = Arc::new(AtomicBool::new(false));
     let writer = tokio::spawn({
-        let (group, acknowledged, stop) = (cluster.group(2, 0), acknowledged.clone(), stop.clone());
+        let group = cluster.group(2, 0);
+        let acknowledged = acknowledged.clone();
+        let stop = stop.clone();
         async move {
             while !stop.load(Ordering::SeqCst) {
                 // A command whose outcome is unknown after an election is not acknowledged.

@@ -69,7 +69,8 @@ fn together(dirs: &[&TempDir]) -> Result<Rescue, RescueError> {
 }
 
 fn ids(history: &History) -> Vec<(u64, u64)> {
-    let (mut found, mut next) = (Vec::new(), 1);
+    let mut found = Vec::new();
+    let mut next = 1;
     while next <= history.last() {
         for entry in history.entries(next..history.last() + 1, 500).unwrap() {
             assert_eq!(entry.payload, self::entry(entry.id.term, entry.id.index).payload);
@@ -115,7 +116,8 @@ fn of_two_entries_with_one_index_the_later_leaders_is_valid_and_removed_ones_sta
 
 #[test]
 fn directories_of_two_clusters_or_without_an_owner_are_refused() {
-    let (one, nobody) = (node(1, &[(1, 1)]), tempfile::tempdir().unwrap());
+    let one = node(1, &[(1, 1)]);
+    let nobody = tempfile::tempdir().unwrap();
     assert!(matches!(together(&[&one, &nobody]), Err(RescueError::Io { action: "read the node's identity", .. })));
     let other = tempfile::tempdir().unwrap();
     let name = boxoffice_cluster_config::ids::ClusterName("another".into());

@@ -78,7 +78,8 @@ struct Node1 {
 impl Node1 {
     async fn start(certificates: &Certificates) -> Self {
         let tls = certificates.open(1, &certificates.name(1));
-        let (refusals, pong_server) = (Arc::new(Refusals::default()), Arc::new(PongServer::default()));
+        let refusals = Arc::new(Refusals::default());
+        let pong_server = Arc::new(PongServer::default());
         let security = Security::new(tls.clone(), &cluster_name());
         security.update_members((1..=3).map(NodeId));
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
@@ -169,8 +170,10 @@ async fn certificates_and_cas_are_replaced_while_nodes_talk() {
     let dir = tempfile::tempdir().expect("a temporary directory");
     let certificates = Certificates::of(&dir.path().join("ours"), &cluster_name(), 1..=3);
     let node = Node1::start(&certificates).await;
-    let (tls_2, tls_3) = (certificates.open(2, &certificates.name(2)), certificates.open(3, &certificates.name(3)));
-    let (two, three) = (node.caller(tls_2.clone()), node.caller(tls_3));
+    let tls_2 = certificates.open(2, &certificates.name(2));
+    let tls_3 = certificates.open(3, &certificates.name(3));
+    let two = node.caller(tls_2.clone());
+    let three = node.caller(tls_3);
     ping(&two, 2).await.expect("good");
     ping(&three, 3).await.expect("good");
     // Another CA replaces the first one. Nodes 1 and 2 get certificates from it, node 3 does not.

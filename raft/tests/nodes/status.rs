@@ -144,7 +144,8 @@ async fn state_ages_where_a_group_has_halted() {
 async fn what_a_full_disk_makes_impossible_is_refused_at_once() {
     let (read, refused, took) = undisturbed(1, async |cluster| {
         let leader = cluster.leader(0).await;
-        let [full, other] = [leader % 3 + 1, (leader + 1) % 3 + 1];
+        let full = leader % 3 + 1;
+        let other = (leader + 1) % 3 + 1;
         let has_room = |node: u64| cluster.group(node, 0).status().has_room;
         fill_disk(cluster, full, leader).await;
         let begun = Instant::now();
@@ -171,7 +172,8 @@ async fn what_a_full_disk_makes_impossible_is_refused_at_once() {
 async fn a_node_without_a_free_byte_accepts_a_restarted_peer_once_it_has_room() {
     let mut cluster = Cluster::new(1, quick()).await;
     let leader = cluster.leader(0).await;
-    let [full, restarted] = [leader % 3 + 1, (leader + 1) % 3 + 1];
+    let full = leader % 3 + 1;
+    let restarted = (leader + 1) % 3 + 1;
     cluster.disks[&full].set_capacity(Some(0));
     cluster.kill(restarted);
     cluster.start(restarted);

@@ -82,7 +82,8 @@ async fn openrafts_suite_passes_while_other_groups_write() {
     let stop = Arc::new(AtomicBool::new(false));
     let noise: Vec<_> = (1000..1004)
         .map(|number| {
-            let (group, stop) = (builder.log.group(number), stop.clone());
+            let group = builder.log.group(number);
+            let stop = stop.clone();
             std::thread::spawn(move || {
                 let mut index = 0;
                 while !stop.load(Ordering::SeqCst) {

@@ -66,7 +66,8 @@ async fn an_effect_in_another_group_is_stamped_after_its_cause() {
             (cause, cluster.add(node, 1, 3).await, leader.now_us())
         })
         .await;
-        let (cause, effect) = (cause.expect("healthy"), effect.expect("healthy"));
+        let cause = cause.expect("healthy");
+        let effect = effect.expect("healthy");
         assert!(cause.at_us < effect.at_us, "through node {node}: {cause:?}, {effect:?}");
         // If the machine stalled in between, the clocks alone had the same effect. Then try again.
         node += u64::from(now_us < cause.at_us);
@@ -93,6 +94,7 @@ async fn a_group_that_is_ahead_of_cluster_time_is_reset_from_any_node() {
     })
     .await;
     assert!(ahead.expect("taken").at_us > now_us + 7 * HOUR_US, "time does not go back by itself");
-    let (reset, after) = (reset.expect("taken"), after.expect("taken"));
+    let reset = reset.expect("taken");
+    let after = after.expect("taken");
     assert!(reset.at_us < after.at_us && after.at_us <= now_us + 1_000_000, "{reset:?}, {after:?}, now {now_us}");
 }

@@ -35,7 +35,8 @@ async fn pages_are_newest_first_in_both_directions() {
 #[tokio::test]
 async fn refunds_and_disputes_are_listed_by_payment() {
     let bench = Bench::new();
-    let (first, second) = (bench.sell("k1", "pm_test_ok").await, bench.sell("k2", "pm_test_ok").await);
+    let first = bench.sell("k1", "pm_test_ok").await;
+    let second = bench.sell("k2", "pm_test_ok").await;
     let refunds = [bench.refund(&first, 100).await, bench.refund(&second, 200).await, bench.refund(&first, 300).await];
     assert_eq!(ids(&bench.get(&format!("/v1/refunds?payment_intent={first}")).await), [id(&refunds[2]), id(&refunds[0])]);
     assert_eq!(ids(&bench.get("/v1/refunds").await).len(), 3);

@@ -33,7 +33,9 @@ async fn a_guest_cannot_change_the_address() {
 
 #[tokio::test]
 async fn whoever_typed_an_address_sees_nothing_that_its_owner_buys() {
-    let (event, email, visitor) = (tonight().await, new_email("ada"), cluster().anonymous_client(1));
+    let event = tonight().await;
+    let email = new_email("ada");
+    let visitor = cluster().anonymous_client(1);
     let stranger = people::guest(&visitor, &email).await;
     shop::buy(&stranger, &event, 0).await;
     let link = json!({"token": people::link(cluster(), &email, "guest").await});
@@ -46,8 +48,10 @@ async fn whoever_typed_an_address_sees_nothing_that_its_owner_buys() {
 
 #[tokio::test]
 async fn a_key_with_the_scope_book_is_only_a_buyer() {
-    let (event, (olga, _)) = (tonight().await, people::organiser(cluster(), 1).await);
-    let (order, key) = (format!("/order/{}", id(&shop::buy(&buyer(1), &event, 0).await)), with_key(&olga, &["book", "tickets"]).await);
+    let event = tonight().await;
+    let (olga, _) = people::organiser(cluster(), 1).await;
+    let order = format!("/order/{}", id(&shop::buy(&buyer(1), &event, 0).await));
+    let key = with_key(&olga, &["book", "tickets"]).await;
     assert_eq!([key.get(&order).await.status, key.post(&format!("{order}/refund"), &json!({})).await.status], [404; 2]);
     let pay = format!("/event/{event}/hold/{}/pay", id(&shop::hold(&key, &event, &[1]).await.expect(201)));
     let _ = key.post(&pay, &json!({"in_person": "free"})).await.problem(403, "forbidden");
@@ -56,7 +60,8 @@ async fn a_key_with_the_scope_book_is_only_a_buyer() {
 
 #[tokio::test]
 async fn a_seller_works_the_counter_and_nothing_else() {
-    let (event, seller) = (tonight().await, cluster().client(1, Role::Seller));
+    let event = tonight().await;
+    let seller = cluster().client(1, Role::Seller);
     let hold = id(&seller.post(&format!("/event/{event}/hold"), &json!({"seats": [1], "in_person": true})).await.expect(201));
     let cash = seller.post(&format!("/event/{event}/hold/{hold}/pay"), &json!({"in_person": "cash"})).await.expect(200);
     let online = shop::buy(&buyer(1), &event, 0).await;
@@ -73,7 +78,8 @@ async fn a_seller_works_the_counter_and_nothing_else() {
 
 #[tokio::test]
 async fn a_lost_phone_uses_up_no_ticket() {
-    let (event, staff) = (tonight().await, coordinator());
+    let event = tonight().await;
+    let staff = coordinator();
     let ticket = shop::buy(&buyer(1), &event, 0).await["tickets"][0].take();
     let link = staff.post(&format!("/event/{event}/gate/North/token"), &json!({})).await.expect(201);
     let phone = staff.with_token(link["token"].as_str().expect("a token"));
@@ -90,9 +96,12 @@ async fn a_lost_phone_uses_up_no_ticket() {
 
 #[tokio::test]
 async fn gate_links_end_for_good_with_the_role_of_their_creator() {
-    let (event, (olga, person), admin) = (tonight().await, people::organiser(cluster(), 1).await, cluster().client(1, Role::Admin));
+    let event = tonight().await;
+    let (olga, person) = people::organiser(cluster(), 1).await;
+    let admin = cluster().client(1, Role::Admin);
     let link = olga.post(&format!("/event/{event}/gate/North/token"), &json!({})).await.expect(201);
-    let (phone, door_list) = (olga.with_token(link["token"].as_str().expect("a token")), format!("/event/{event}/gate/ticket"));
+    let phone = olga.with_token(link["token"].as_str().expect("a token"));
+    let door_list = format!("/event/{event}/gate/ticket");
     assert_eq!(phone.get(&door_list).await.status, 200);
     for role in ["customer", "coordinator"] {
         let _ = admin.post(&format!("/user/{}/role", person.id), &json!({"role": role})).await.expect(200);
@@ -102,8 +111,10 @@ async fn gate_links_end_for_good_with_the_role_of_their_creator() {
 
 #[tokio::test]
 async fn only_another_admin_removes_a_factor_and_that_ends_gate_links() {
-    let (event, (olga, person)) = (tonight().await, people::with_role(cluster(), 1, "admin").await);
-    let ((olga, _), factor) = (people::enrol(&olga).await, format!("/user/{}/totp", person.id));
+    let event = tonight().await;
+    let (olga, person) = people::with_role(cluster(), 1, "admin").await;
+    let (olga, _) = people::enrol(&olga).await;
+    let factor = format!("/user/{}/totp", person.id);
     let link = olga.post(&format!("/event/{event}/gate/North/token"), &json!({})).await.expect(201);
     assert_eq!([olga.delete(&factor).await.status, cluster().client(1, Role::Admin).delete(&factor).await.status], [409, 204]);
     await_status(&olga.with_token(link["token"].as_str().expect("a token")), &format!("/event/{event}/gate/ticket"), 404).await;
@@ -111,7 +122,8 @@ async fn only_another_admin_removes_a_factor_and_that_ends_gate_links() {
 
 #[tokio::test]
 async fn a_suspension_ends_sessions_and_keys() {
-    let ((olga, person), visitor) = (people::organiser(cluster(), 1).await, cluster().anonymous_client(2));
+    let (olga, person) = people::organiser(cluster(), 1).await;
+    let visitor = cluster().anonymous_client(2);
     let key = with_key(&olga, &["events"]).await;
     cluster().json(&["user", "suspend", &person.email, "-o", "json"]).expect("it is suspended");
     for client in [&olga, &key] {
@@ -124,7 +136,8 @@ async fn a_suspension_ends_sessions_and_keys() {
 
 #[tokio::test]
 async fn own_actions_and_log_ins_are_audited_apart_from_appointments() {
-    let ((steward, person), operator) = (people::with_role(cluster(), 1, "gate").await, cluster().client(1, Role::Operator));
+    let (steward, person) = people::with_role(cluster(), 1, "gate").await;
+    let operator = cluster().client(1, Role::Operator);
     with_key(&steward, &["book"]).await;
     let _ = people::log_in(&cluster().anonymous_client(1), &person.email, "a guess").await.expect(401);
     let is_hers = |entry: &serde_json::Value| entry["target"] == person.id || entry["actor"] == person.id;

@@ -9,7 +9,8 @@ use crate::shared::{buyer, cluster};
 
 /// The entries of a group's trail about an object, oldest first.
 pub async fn entries(reader: &Client, group: u32, trail: &str, about: impl Fn(&Value) -> bool) -> Vec<Value> {
-    let (mut found, mut cursor) = (Vec::new(), String::new());
+    let mut found = Vec::new();
+    let mut cursor = String::new();
     loop {
         let page = reader.get(&format!("/admin/audit?group={group}&trail={trail}&limit=100{cursor}")).await.expect(200);
         found.extend(page["data"].as_array().expect("a list").iter().filter(|entry| about(entry)).cloned());

@@ -40,14 +40,17 @@ async fn people_and_guests_are_erased_and_their_orders_stay() {
         ..Options::default()
     };
     let cluster = Cluster::start(options).expect("the node starts");
-    let (visitor, (olga, _)) = (cluster.anonymous_client(1), people::organiser(&cluster, 1).await);
+    let visitor = cluster.anonymous_client(1);
+    let (olga, _) = people::organiser(&cluster, 1).await;
     let more = json!({"entry": {"doors_after_s": 0}, "refunds": {"who": "buyer"}});
     let event = shop::put_on_sale(&olga, &Terms { more, ..Terms::free(6).priced(900) }).await;
     let later = shop::put_on_sale(&olga, &Terms::free(6)).await;
-    let ((ada, person), (bob, _)) = (customer(&cluster, "ada").await, customer(&cluster, "bob").await);
+    let (ada, person) = customer(&cluster, "ada").await;
+    let (bob, _) = customer(&cluster, "bob").await;
     people::confirm(&cluster, &ada, &person.email).await;
     let gus = as_person(&visitor, &visitor.post("/user/guest", &json!({"email": new_email("gus")})).await.expect(201));
-    let (kept, returned) = (shop::buy(&ada, &event, 0).await, shop::buy(&ada, &event, 1).await);
+    let kept = shop::buy(&ada, &event, 0).await;
+    let returned = shop::buy(&ada, &event, 1).await;
     let of_guest = shop::buy(&gus, &event, 2).await;
     let refund = ada.post(&format!("/order/{}/refund", id(&returned)), &json!({"reason": "Ada is ill"})).await;
     assert!(refund.status < 300, "{}", refund.text);

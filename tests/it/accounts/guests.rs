@@ -149,11 +149,13 @@ async fn a_guest_transfers_a_ticket_by_e_mail_and_is_erased() {
     let event = shop::put_on_sale(&coordinator(), &Terms::free(3)).await;
     let email = new_email("ann");
     let order = shop::buy(&guest(&email).await.0, &event, 0).await;
-    let (link, (_, second)) = (json!({"token": guest_link(&email).await}), guest(&email).await);
+    let link = json!({"token": guest_link(&email).await});
+    let (_, second) = guest(&email).await;
     let ann = as_person(&at(1), &at(1).post("/user/guest/open", &link).await.expect(201));
     let _ = at(1).post("/user/guest/erase", &link).await.problem(409, "erasure_refused");
     let ticket = order["tickets"][0].as_str().expect("a ticket");
-    let (other, friend) = (new_email("cat"), new_email("ben"));
+    let other = new_email("cat");
+    let friend = new_email("ben");
     let _ = ann.post(&format!("/user/ticket/{ticket}/transfer"), &json!({"to": other})).await.expect(201);
     let _ = ann.delete(&format!("/user/ticket/{ticket}/transfer")).await.expect(204);
     let withdrawn = cluster().email_with(&other, "Ticket offer withdrawn").await.expect("another e-mail");

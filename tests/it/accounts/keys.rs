@@ -17,7 +17,8 @@ async fn a_key_books_at_every_node_and_does_nothing_else() {
     let event = shop::put_on_sale(&cluster().client(1, Role::Coordinator), &Terms::free(20)).await;
     let ada = register(&at(1), "ada").await;
     let person = as_person(&at(1), &log_in(&at(1), &ada.email, PASSWORD).await.expect(201));
-    let (key, body) = (new_key(), json!({"name": "Shop", "scopes": ["book"]}));
+    let key = new_key();
+    let body = json!({"name": "Shop", "scopes": ["book"]});
     let made = person.post_with("/key", &key, &body).await.expect(201);
     let again = person.moved_to(&cluster().url(2)).post_with("/key", &key, &body).await.expect(201);
     assert_eq!((&made["key"], &made["id"]), (&again["key"], &again["id"]), "a repeat is answered alike");

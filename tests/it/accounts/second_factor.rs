@@ -9,7 +9,8 @@ use serde_json::json;
 #[tokio::test]
 async fn the_factor_is_required_survives_a_reset_and_is_removed_by_an_admin() {
     let cluster = Cluster::start(Options { nodes: 1, accounts: Accounts::default(), ..Options::default() }).expect("the node starts");
-    let (visitor, (first, olga)) = (cluster.anonymous_client(1), people::organiser(&cluster, 1).await);
+    let visitor = cluster.anonymous_client(1);
+    let (first, olga) = people::organiser(&cluster, 1).await;
     let api_key = first.post("/key", &json!({"name": "way round", "scopes": ["events"]})).await.expect(201);
     let program = visitor.with_token(api_key["key"].as_str().expect("a key"));
     assert_eq!([first.get("/user/event").await.status, program.get("/user/event").await.status], [403; 2]);

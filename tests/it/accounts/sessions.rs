@@ -131,7 +131,8 @@ async fn a_key_rotation_ends_tokens_of_the_command_line_but_not_sessions() {
     let at = |node: u64| Client::at(&cluster.url(node));
     let ada = register(&at(1), "ada").await;
     let old = log_in(&at(1), &ada.email, PASSWORD).await.expect(201);
-    let (admin, operator) = (cluster.client(2, Role::Admin), cluster.client(2, Role::Operator));
+    let admin = cluster.client(2, Role::Admin);
+    let operator = cluster.client(2, Role::Operator);
     let _ = operator.post("/admin/key/rotate", &json!({})).await.problem(403, "forbidden");
     let _ = operator.moved_to(&cluster.url(3)).get("/status").await.expect(200);
     let rotated = admin.post("/admin/key/rotate", &json!({})).await.expect(200);

@@ -36,7 +36,8 @@ async fn a_house_builds_a_team_and_sees_an_outage() {
 
 /// Gives a role to a new account, which works only once its address is confirmed. Returns its session at node 1.
 async fn appoint(cluster: &Cluster, role: &str) -> Client {
-    let (visitor, admin) = (cluster.anonymous_client(1), cluster.client(2, Role::Admin));
+    let visitor = cluster.anonymous_client(1);
+    let admin = cluster.client(2, Role::Admin);
     let email = people::register(&visitor, "olga").await.email;
     for (email, code) in [(&people::new_email("nobody"), "no_account"), (&email, "unconfirmed")] {
         let refused = admin.post("/staff", &json!({"email": email, "role": role})).await.problem(422, "validation_failed");

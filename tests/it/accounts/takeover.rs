@@ -97,16 +97,19 @@ async fn logging_out_everywhere_ends_every_way_in() {
 #[tokio::test]
 async fn the_old_address_gets_the_account_back_from_a_thief_who_changed_it() {
     let ada = register(&at(1), "ada").await;
-    let (first, second) = (new_email("thief"), new_email("thief"));
+    let first = new_email("thief");
+    let second = new_email("thief");
     let person = as_person(&at(2), &log_in(&at(2), &ada.email, PASSWORD).await.expect(201));
     confirm(cluster(), &person, &first).await;
     confirm(cluster(), &person, &second).await;
     let thief = break_in(&second).await;
     assert_eq!(at(2).post("/user/password/reset", &json!({"email": second})).await.status, 202);
-    let (reset, own_undo) = (link(cluster(), &second, "reset").await, link(cluster(), &first, "undo").await);
+    let reset = link(cluster(), &second, "reset").await;
+    let own_undo = link(cluster(), &first, "undo").await;
     let _ = at(2).post("/user", &json!({"email": ada.email, "name": "Eve", "password": PASSWORD})).await.problem(409, "email_taken");
 
-    let (token, key) = (link(cluster(), &ada.email, "undo").await, new_key());
+    let token = link(cluster(), &ada.email, "undo").await;
+    let key = new_key();
     let stolen = at(3).post("/user/email/undo", &json!({"token": token, "password": PASSWORD})).await.problem(422, "validation_failed");
     assert_eq!(stolen["errors"][0]["code"], "unchanged");
     for node in [3, 1] {
@@ -168,7 +171,8 @@ async fn a_revoked_admin_cannot_regain_the_role() {
     let session = log_in(&at(2), &eve.email, PASSWORD).await.expect(201);
     let attempts: Vec<_> = (1..=3)
         .map(|node| {
-            let (eve, path) = (as_person(&at(node), &session), path.clone());
+            let eve = as_person(&at(node), &session);
+            let path = path.clone();
             tokio::spawn(async move { while eve.post(&path, &json!({"role": "admin"})).await.status != 401 {} })
         })
         .collect();
@@ -235,12 +239,13 @@ async fn open_change_feeds_end_too() {
 
 #[tokio::test]
 async fn a_queue_pass_of_an_account_is_useless_without_a_session_of_it() {
-    let (staff, ada) = (cluster().client(1, Role::Coordinator), register(&at(1), "ada").await);
+    let staff = cluster().client(1, Role::Coordinator);
+    let ada = register(&at(1), "ada").await;
     let owner = as_person(&at(1), &log_in(&at(1), &ada.email, PASSWORD).await.expect(201));
     confirm(cluster(), &owner, &ada.email).await;
     let event = shop::put_on_sale(&staff, &Terms::free(1)).await;
-    let (queue, terms) =
-        (format!("/event/{event}/queue"), json!({"closes_at": crate::tickets::scan::at_second(3600), "active_max": 1, "rate_max": 1}));
+    let queue = format!("/event/{event}/queue");
+    let terms = json!({"closes_at": crate::tickets::scan::at_second(3600), "active_max": 1, "rate_max": 1});
     let _ = staff.post(&format!("{queue}/create"), &terms).await.expect(201);
     let pass = owner.post(&format!("{queue}/pass"), &json!({})).await.expect(200);
     let enter = async |client: &Client| {

@@ -119,7 +119,8 @@ async fn an_email_changes_though_it_decides_the_group() {
 
 #[tokio::test]
 async fn a_taken_email_is_revealed_only_with_its_link() {
-    let (ada, bob) = (register(&at(1), "ada").await, register(&at(2), "bob").await);
+    let ada = register(&at(1), "ada").await;
+    let bob = register(&at(2), "bob").await;
     let person = as_person(&at(1), &log_in(&at(1), &ada.email, PASSWORD).await.expect(201));
     let asked = person.post("/user/email", &json!({"email": bob.email, "password": PASSWORD})).await;
     assert_eq!(asked.status, 202, "the same response as for a free one: {}", asked.text);
@@ -187,7 +188,8 @@ async fn the_first_admins_link_expires_once_there_was_an_admin() {
     let cluster = Cluster::start(Options { nodes: 1, ..Options::default() }).expect("the node starts");
     let client = Client::at(&cluster.url(1));
     let token = people::first_admin_token(&cluster);
-    let (ada, eve) = (register(&client, "ada").await, register(&client, "eve").await);
+    let ada = register(&client, "ada").await;
+    let eve = register(&client, "eve").await;
     // Like an operator with the cluster's secret: `boxoffice token --role admin`.
     let operator = cluster.client(1, Role::Admin);
     let set_role = async |person: &Client, user: &str, role: &str| {
@@ -216,7 +218,8 @@ async fn a_change_of_email_survives_a_crash_of_its_node() {
         assert_eq!(asked.status, 202, "{}", asked.text);
         let body = json!({"token": link(&cluster, &next, "email").await});
         let confirming = tokio::spawn({
-            let (one, body) = (person.moved_to(&cluster.url(1)), body.clone());
+            let one = person.moved_to(&cluster.url(1));
+            let body = body.clone();
             async move { one.try_post("/user/email/confirm", &new_key(), &body).await }
         });
         tokio::time::sleep(Duration::from_millis(delay_ms)).await;

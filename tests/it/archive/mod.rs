@@ -60,7 +60,8 @@ pub fn path_of(cluster: &Cluster, node: u64, file: &str) -> PathBuf {
 }
 
 async fn metric(cluster: &Cluster, node: u64, name: &str) -> f64 {
-    let (text, name) = (cluster.anonymous_client(node).get("/metrics").await.text, format!("boxoffice_archive_{name} "));
+    let text = cluster.anonymous_client(node).get("/metrics").await.text;
+    let name = format!("boxoffice_archive_{name} ");
     text.lines().find_map(|line| line.strip_prefix(&name)?.parse().ok()).expect("the metric")
 }
 
@@ -80,11 +81,14 @@ async fn an_archived_event_reads_as_before_and_comes_back_for_late_changes() {
     cluster.provider().spawn().expect("the provider starts");
     (1..=3).for_each(|node| cluster.spawn(node).expect("the node starts"));
     cluster.bootstrap().and_then(|()| cluster.wait_ready()).expect("the cluster is ready");
-    let (visitor, staff) = (cluster.anonymous_client(1), cluster.client(1, Role::Coordinator));
-    let (event, ada) = (put_on_sale(&staff).await, people::register(&visitor, "ada").await);
+    let visitor = cluster.anonymous_client(1);
+    let staff = cluster.client(1, Role::Coordinator);
+    let event = put_on_sale(&staff).await;
+    let ada = people::register(&visitor, "ada").await;
     let buyer = as_person(&visitor, &log_in(&visitor, &ada.email, PASSWORD).await.expect(201));
     let guest = as_person(&visitor, &visitor.post("/user/guest", &json!({"email": ada.email})).await.expect(201));
-    let (paid, of_guest) = (shop::buy(&buyer, &event, 0).await, shop::buy(&guest, &event, 1).await);
+    let paid = shop::buy(&buyer, &event, 0).await;
+    let of_guest = shop::buy(&guest, &event, 1).await;
     let hold = format!("/event/{event}/hold/{}", id(&shop::hold(&buyer, &event, &[2]).await.expect(201)));
     assert_eq!(shop::pay_with(&buyer, &hold, "pm_test_declined").await.status, 402);
     let unpaid = buyer.get(&hold).await.expect(200)["order"].as_str().expect("an order").to_owned();
@@ -95,7 +99,8 @@ async fn an_archived_event_reads_as_before_and_comes_back_for_late_changes() {
     let early = cluster.command(&["archive", "run", "--event", &event]);
     assert!(early.status.code() == Some(4) && String::from_utf8_lossy(&early.stderr).contains("is not over"), "{early:?}");
 
-    let (order, ticket) = (format!("/order/{}", id(&paid)), format!("/user/ticket/{}", paid["tickets"][0].as_str().expect("a ticket")));
+    let order = format!("/order/{}", id(&paid));
+    let ticket = format!("/user/ticket/{}", paid["tickets"][0].as_str().expect("a ticket"));
     let of_staff = ["ticket", "scan", "sale", "allocation"].map(|report| format!("/event/{event}/{report}"));
     let mut reads = vec![(&buyer, order.clone()), (&buyer, ticket.clone()), (&buyer, format!("/order/{unpaid}")), (&staff, order.clone())];
     reads.extend(of_staff.map(|path| (&staff, path)));
@@ -145,11 +150,12 @@ async fn an_archived_event_reads_as_before_and_comes_back_for_late_changes() {
 #[tokio::test(flavor = "multi_thread")]
 async fn files_are_repaired_copied_to_new_nodes_and_restored() {
     let dir = tempfile::tempdir().expect("a folder");
-    let (backup, from) =
-        (Backup { dir: Some(dir.path().into()), ship_interval_s: 1, ..Backup::default() }, dir.path().display().to_string());
+    let backup = Backup { dir: Some(dir.path().into()), ship_interval_s: 1, ..Backup::default() };
+    let from = dir.path().display().to_string();
     let at_once = Archive { after_days: 0, cache_mib: 0 };
     let mut cluster = Cluster::start(Options { backup, archive: at_once, ..Options::default() }).expect("the cluster starts");
-    let (staff, user) = (cluster.client(1, Role::Coordinator), cluster.new_token(Role::Customer).user);
+    let staff = cluster.client(1, Role::Coordinator);
+    let user = cluster.new_token(Role::Customer).user;
     let buyer_at = |cluster: &Cluster, node| cluster.anonymous_client(node).with_token(&cluster.token_of(&user, Role::Customer));
     let event = put_on_sale(&staff).await;
     let order = format!("/order/{}", id(&shop::buy(&buyer_at(&cluster, 1), &event, 0).await));
@@ -178,7 +184,8 @@ async fn files_are_repaired_copied_to_new_nodes_and_restored() {
     cluster.json(&["archive", "repair", "-o", "json"]).expect("the backup has the file");
     assert_eq!((reader.get(&order).await.expect(200), metric(&cluster, 2, "files_missing").await), (receipt.clone(), 0.0));
 
-    let (node, operator) = (cluster.add_node().expect("a node joins"), cluster.client(1, Role::Operator));
+    let node = cluster.add_node().expect("a node joins");
+    let operator = cluster.client(1, Role::Operator);
     let is_active = async || (operator.get("/cluster/member").await.body["data"][3]["state"] == "active").then_some(());
     eventually("the new node to be active", TIMEOUT, is_active).await;
     assert!(path_of(&cluster, node, &file).exists());

@@ -29,8 +29,8 @@ async fn planted_bugs_of_backups_and_the_cache_are_found() {
 /// Archives an event before and after a refund, on a node with these bugs. Returns what goes wrong.
 async fn broken_rules(planted: &'static str) -> Vec<&'static str> {
     let dir = tempfile::tempdir().expect("a folder");
-    let (backup, groups) =
-        (Backup { enabled: false, dir: Some(dir.path().into()), ..Backup::default() }, GroupCounts { events: 1, users: 1 });
+    let backup = Backup { enabled: false, dir: Some(dir.path().into()), ..Backup::default() };
+    let groups = GroupCounts { events: 1, users: 1 };
     let cluster = Cluster::start(Options { nodes: 1, groups, backup, planted, ..Options::default() }).expect("the node starts");
     let staff = cluster.client(1, Role::Coordinator);
     let event = put_on_sale(&staff).await;

@@ -120,7 +120,8 @@ fn what_cannot_work_is_refused(cluster: &Cluster, from: &str, place: &Path) {
     let (code, why) = restore("few", &[1, 4], &|config| config, &[]);
     assert!(code == Some(1) && why.contains("the configuration of node 2 is missing"), "{why}");
 
-    let (shared, out) = (place.join("shared"), place.join("out"));
+    let shared = place.join("shared");
+    let out = place.join("out");
     let same_path = |config| Config { data_dir: shared.clone(), ..config };
     let (code, why) = restore("same", &NODES, &same_path, &[]);
     assert!(code == Some(1) && why.contains("--out"), "{why}");

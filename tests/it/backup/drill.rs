@@ -24,10 +24,12 @@ struct House {
 
 impl House {
     async fn open() -> Self {
-        let (backups, mail) = (tempfile::tempdir().expect("a folder"), MailServer::start(0).await.expect("a mail server"));
+        let backups = tempfile::tempdir().expect("a folder");
+        let mail = MailServer::start(0).await.expect("a mail server");
         let backup = Backup { dir: Some(backups.path().to_owned()), ship_interval_s: 1, ..Backup::default() };
         let live = Cluster::start(Options { nodes: 1, backup, smtp: Some(mail.url()), ..Options::default() }).expect("it starts");
-        let (staff, receiver) = (live.client(1, Role::Coordinator), Receiver::start(200).await.expect("a receiver"));
+        let staff = live.client(1, Role::Coordinator);
+        let receiver = Receiver::start(200).await.expect("a receiver");
         let terms =
             Terms { more: json!({"starts_at": at_second(1800), "entry": {"doors_before_s": 3600}}), ..Terms::free(8).priced(2_500) };
         let event = shop::put_on_sale(&staff, &terms).await;
@@ -56,7 +58,8 @@ impl House {
 
     /// Restores and starts a cluster with the settings of the live one.
     fn restore(&self, options: &[&str]) -> Cluster {
-        let (copy, Config { mail, backup, .. }) = (other(1, &self.live), config_of(&self.live, 1));
+        let copy = other(1, &self.live);
+        let Config { mail, backup, .. } = config_of(&self.live, 1);
         write_config(&copy.config(1), &Config { mail, backup, ..config_of(&copy, 1) });
         json_of(&[&["restore", "--config", &configs(&copy), "--into", &configs(&copy)], options].concat());
         copy.spawn(1).and_then(|()| copy.wait_ready()).expect("it starts");

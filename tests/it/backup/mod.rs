@@ -160,7 +160,8 @@ struct SourceCluster {
 
 impl SourceCluster {
     async fn start(place: &Path) -> Self {
-        let (dir, key) = (place.join("backups"), place.join("key"));
+        let dir = place.join("backups");
+        let key = place.join("key");
         std::fs::create_dir(&dir).expect("it is new");
         std::fs::write(&key, "5a".repeat(32)).expect("it is written");
         let backup = Backup { dir: Some(dir.clone()), key_file: Some(key.clone()), ship_interval_s: 1, ..Backup::default() };
@@ -179,7 +180,8 @@ impl SourceCluster {
 
     /// Sells, creates a backup, sells more and makes a mistake. Then kills all nodes and deletes their data.
     async fn lose(&self) -> Lost {
-        let (first, buyer) = (&self.cluster, self.at(&self.cluster));
+        let first = &self.cluster;
+        let buyer = self.at(&self.cluster);
         shop::buy(&buyer, &self.event, 0).await;
         let made = json_of(&["create", "--endpoint", &first.url(2), "--token", &first.new_token(Role::Operator).token]);
         assert_eq!(made["state"], "done", "{made}");

@@ -29,11 +29,13 @@ impl Sold {
                 break event;
             }
         };
-        let (event, past) = (put_on_sale().await, put_on_sale().await);
+        let event = put_on_sale().await;
+        let past = put_on_sale().await;
         shop::buy(buyer, &event, 0).await;
         let past_order = format!("/order/{}", shop::id(&shop::buy(buyer, &past, 0).await));
         archive::move_start(&staff, &past, 2).await;
-        let (queue, mut fans) = (Queue::for_event(&staff, put_on_sale().await, || at_second(3600), None).await, Vec::new());
+        let queue = Queue::for_event(&staff, put_on_sale().await, || at_second(3600), None).await;
+        let mut fans = Vec::new();
         for number in 0..FANS {
             let fan = queue.person(cluster.client(1, Role::Customer), &format!("fan {number}")).await;
             let _ = fan.join().await;
@@ -104,7 +106,8 @@ async fn backups_need_every_shard(cluster: &Cluster, rescue: &str) {
     }
     assert_eq!(json_of(&["create", "--offline", "--config", &configs(cluster), "--to", rescue])["state"], "done");
 
-    let (data, config) = (cluster.data_dir(2).display().to_string(), config(2));
+    let data = cluster.data_dir(2).display().to_string();
+    let config = config(2);
     let offline = |words: &[&str]| cluster.command(&[words, &["--data-dir", &data, "--config", &config, "-o", "json"]].concat());
     let checked = offline(&["check", "ledger"]);
     let report: Value = serde_json::from_slice(&checked.stdout).expect("one JSON object");

@@ -23,7 +23,8 @@ async fn evening(staff: &Client) -> String {
 /// Sells seats at the box office. Returns the order.
 async fn sell(staff: &Client, event: &str, seats: &[u32], payment: Value) -> Value {
     let hold = staff.post(&format!("/event/{event}/hold"), &json!({"seats": seats, "in_person": true})).await.expect(201);
-    let (path, key) = (format!("/event/{event}/hold/{}/pay", id(&hold)), new_key());
+    let path = format!("/event/{event}/hold/{}/pay", id(&hold));
+    let key = new_key();
     let order = staff.post_with(&path, &key, &payment).await.expect(200);
     assert_eq!(staff.post_with(&path, &key, &payment).await.expect(200)["id"], order["id"]);
     order
@@ -38,7 +39,8 @@ async fn export(staff: &Client, path: &str) -> Vec<Vec<String>> {
 
 /// The actions in the audit trails of the catalog and of the event's group that concern this object.
 async fn audited(event: &str, object: &str) -> Vec<String> {
-    let (operator, mut found) = (cluster().client(1, Role::Operator), Vec::new());
+    let operator = cluster().client(1, Role::Operator);
+    let mut found = Vec::new();
     for group in [0, cluster().group_of_event(event)] {
         found.extend(entries(&operator, group, "staff", |entry| entry["target"] == object).await);
     }
@@ -47,7 +49,8 @@ async fn audited(event: &str, object: &str) -> Vec<String> {
 
 #[tokio::test]
 async fn types_are_chosen_after_the_hold_and_keep_their_price() {
-    let (staff, fan) = (coordinator(), buyer(1));
+    let staff = coordinator();
+    let fan = buyer(1);
     let event = evening(&staff).await;
     let hold = id(&shop::hold(&fan, &event, &[0, 1]).await.expect(201));
     let path = format!("/event/{event}/hold/{hold}");
@@ -68,7 +71,8 @@ async fn types_are_chosen_after_the_hold_and_keep_their_price() {
 
 #[tokio::test]
 async fn orders_are_sold_found_refunded_and_add_up_to_the_cent() {
-    let (staff, visitor) = (coordinator(), cluster().anonymous_client(2));
+    let staff = coordinator();
+    let visitor = cluster().anonymous_client(2);
     let event = evening(&staff).await;
     let email = people::register(&visitor, "lena").await.email;
     let fan = people::as_person(&visitor, &people::log_in(&visitor, &email, PASSWORD).await.expect(201));

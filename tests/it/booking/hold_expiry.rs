@@ -47,7 +47,8 @@ async fn an_abandoned_hold_expires() {
     options.limits.hold_ttl_min_s = TTL.as_secs();
     let cluster = Cluster::start(options).expect("the cluster starts");
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms { hold_ttl_s: TTL.as_secs(), ..Terms::free(2) }).await;
-    let (somebody, other) = (cluster.client(1, Role::Customer), cluster.client(2, Role::Customer));
+    let somebody = cluster.client(1, Role::Customer);
+    let other = cluster.client(2, Role::Customer);
     let began = Instant::now();
     let held = shop::hold(&somebody, &event, &[0]).await.expect(201);
     // Nothing else happens to this event, so only time can free the seat.

@@ -12,7 +12,8 @@ use crate::shared::{buyer, cluster, coordinator, own_cluster};
 async fn the_same_key_returns_the_first_outcome_on_any_node() {
     let event = shop::put_on_sale(&coordinator(), &Terms::free(3)).await;
     let somebody = buyer(1);
-    let (key, path) = (new_key(), format!("/event/{event}/hold"));
+    let key = new_key();
+    let path = format!("/event/{event}/hold");
     let first = somebody.post_with(&path, &key, &json!({"seats": [0]})).await.expect(201);
     for node in 1..=3 {
         let again = somebody.moved_to(&cluster().url(node)).post_with(&path, &key, &json!({"seats": [0]})).await;
@@ -30,16 +31,19 @@ async fn the_same_key_returns_the_first_outcome_on_any_node() {
 #[tokio::test]
 async fn refusals_and_empty_responses_say_that_they_are_replays() {
     let event = shop::put_on_sale(&coordinator(), &Terms::free(3)).await;
-    let (somebody, stranger) = (buyer(1), buyer(2));
+    let somebody = buyer(1);
+    let stranger = buyer(2);
     let path = format!("/event/{event}/hold");
     let held = somebody.post(&path, &json!({"seats": [0]})).await.expect(201);
-    let (key, body) = (new_key(), json!({"seats": [0]}));
+    let key = new_key();
+    let body = json!({"seats": [0]});
     let first = stranger.post_with(&path, &key, &body).await;
     assert_eq!(first.header("idempotent-replayed"), None, "{}", first.text);
     let again = stranger.post_with(&path, &key, &body).await;
     assert_eq!(again.header("idempotent-replayed"), Some("true"), "{}", again.text);
     let _ = again.problem(409, "seat_unavailable");
-    let (key, path) = (new_key(), format!("{path}/{}", shop::id(&held)));
+    let key = new_key();
+    let path = format!("{path}/{}", shop::id(&held));
     let release = || somebody.request("DELETE", &path).header("Idempotency-Key", &key);
     let first = somebody.send(release()).await.expect("a response");
     let again = somebody.send(release()).await.expect("a response");
@@ -60,7 +64,8 @@ async fn a_double_click_pays_once() {
     let event = shop::put_on_sale(&coordinator(), &Terms::free(1).priced(500)).await;
     let somebody = buyer(1);
     let held = shop::hold(&somebody, &event, &[0]).await.expect(201);
-    let (key, path) = (new_key(), format!("/event/{event}/hold/{}/pay", shop::id(&held)));
+    let key = new_key();
+    let path = format!("/event/{event}/hold/{}/pay", shop::id(&held));
     let body = json!({"payment_method": shop::CARD_THAT_PAYS});
     let elsewhere = somebody.moved_to(&cluster().url(2));
     let (one, two) = tokio::join!(somebody.try_post(&path, &key, &body), elsewhere.try_post(&path, &key, &body));
@@ -84,14 +89,17 @@ async fn the_first_outcome_survives_failover_and_restart() {
     let urls: Vec<String> = (1..=3).map(|node| cluster.url(node)).collect();
     let somebody = cluster.client(1, Role::Customer);
     let path = format!("/event/{event}/hold");
-    let (key, body) = (new_key(), json!({"seats": [0]}));
+    let key = new_key();
+    let body = json!({"seats": [0]});
     let first = somebody.post_with(&path, &key, &body).await.expect(201);
 
     // The leader crashes during a request. All retries must agree with its effect.
     let leader = cluster.leader(cluster.group_of_event(&event)).await.expect("a leader");
     let lost_key = new_key();
     let lost = {
-        let (client, path, lost_key) = (somebody.moved_to(&cluster.url(leader)), path.clone(), lost_key.clone());
+        let client = somebody.moved_to(&cluster.url(leader));
+        let path = path.clone();
+        let lost_key = lost_key.clone();
         tokio::spawn(async move { client.try_post(&path, &lost_key, &json!({"seats": [1]})).await })
     };
     cluster.kill(leader);

@@ -38,7 +38,8 @@ async fn an_exhausted_tier_raises_the_price_for_everybody() {
     let staff = coordinator();
     let tiers = json!([{"type": "tiers", "tiers": [{"places": 2, "price": 1000}, {"price": 1500}]}]);
     let event = shop::put_on_sale(&staff, &Terms { more: json!({"pricing": tiers}), ..Terms::free(6).priced(1000) }).await;
-    let (ada, bob) = (buyer(2), buyer(3));
+    let ada = buyer(2);
+    let bob = buyer(3);
     let before = price(&bob, &event).await;
     assert_eq!(
         (&before["price"]["amount"], &before["floor"]["amount"], &before["ceiling"]["amount"]),
@@ -211,9 +212,12 @@ async fn a_sale_with_demand_pricing_can_be_verified_and_replayed() {
     // Prices continue to change after all seats are sold, so a later read may include one more change.
     let shortest = histories.iter().map(Vec::len).min().unwrap_or_default();
     assert!(histories.iter().all(|history| history[..shortest] == histories[0][..shortest]), "{histories:?}");
-    let (floor, ceiling, step) = (500, 2000, 50);
+    let floor = 500;
+    let ceiling = 2000;
+    let step = 50;
     for change in &histories[0] {
-        let (from, to) = (change["from"].as_u64().expect("a price"), change["to"].as_u64().expect("a price"));
+        let from = change["from"].as_u64().expect("a price");
+        let to = change["to"].as_u64().expect("a price");
         assert!((floor..=ceiling).contains(&to) && from.abs_diff(to) <= step, "{change}");
     }
     // A replay of a stopped node's files gives the same state as on the other nodes.

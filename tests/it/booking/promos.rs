@@ -88,7 +88,8 @@ async fn only_its_code_can_hold_an_allocation() {
     let aside = staff.post(&path, &json!({"name": "Fans", "action": "add", "seats": [4, 5, 6]})).await.expect(200);
     assert_eq!((&aside["name"], &aside["seats_available"]), (&json!("Fans"), &json!(3)));
     make(&staff, &event, json!({"code": "FANCLUB", "allocation": "Fans", "percent_bps": 10_000})).await;
-    let (fan, other) = (buyer(1), buyer(3));
+    let fan = buyer(1);
+    let other = buyer(3);
     assert_eq!(shop::seat_states(&other, &event, 10).await, [0, 0, 0, 0, 3, 3, 3, 0, 0, 0]);
     let taken = shop::hold(&other, &event, &[4]).await.problem(409, "seat_unavailable");
     assert_eq!(taken["conflicts"][0]["state"], "blocked");
@@ -114,7 +115,8 @@ async fn concurrent_holds_never_exceed_the_uses_of_a_code() {
     let event = shop::put_on_sale(&staff, &Terms::free(40)).await;
     make(&staff, &event, json!({"code": "FIRST5", "allocation": null, "percent_bps": 5000, "uses_max": 5})).await;
     let tries = (0..20_u32).map(|seat| {
-        let (somebody, event) = (buyer(u64::from(seat % 3) + 1), event.clone());
+        let somebody = buyer(u64::from(seat % 3) + 1);
+        let event = event.clone();
         async move { hold_with(&somebody, &event, &[seat], "FIRST5").await.status }
     });
     let responses = futures::future::join_all(tries).await;

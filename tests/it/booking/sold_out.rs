@@ -16,12 +16,14 @@ fn only_seat(round: &Value) -> Value {
 #[tokio::test]
 async fn a_refused_hold_never_succeeds_later() {
     let event = shop::put_on_sale(&coordinator(), &Terms::free(1)).await;
-    let (path, first) = (format!("/event/{event}/hold"), shop::sale_round(&buyer(1), &event).await);
+    let path = format!("/event/{event}/hold");
+    let first = shop::sale_round(&buyer(1), &event).await;
     let winner = buyer(1);
     let held = winner.post(&path, &only_seat(&first)).await.expect(201);
     let mut refused = Vec::new();
     for node in 1..=3 {
-        let (loser, key) = (buyer(node), new_key());
+        let loser = buyer(node);
+        let key = new_key();
         let _ = loser.post_with(&path, &key, &only_seat(&first)).await.problem(409, "sold_out");
         refused.push((loser, key));
     }
@@ -47,8 +49,11 @@ async fn a_refused_hold_never_succeeds_later() {
 async fn a_node_without_a_quorum_refuses_what_is_sold_out() {
     let cluster = own_cluster();
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(1)).await;
-    let (winner, loser) = (cluster.client(1, Role::Customer), cluster.client(1, Role::Customer));
-    let (path, key, round) = (format!("/event/{event}/hold"), new_key(), shop::sale_round(&winner, &event).await);
+    let winner = cluster.client(1, Role::Customer);
+    let loser = cluster.client(1, Role::Customer);
+    let path = format!("/event/{event}/hold");
+    let key = new_key();
+    let round = shop::sale_round(&winner, &event).await;
     let held = winner.post_with(&path, &key, &only_seat(&round)).await.expect(201);
     let _ = loser.post(&path, &only_seat(&round)).await.problem(409, "sold_out");
     assert_eq!(shop::seat_states(&winner, &event, 1).await, [1], "node 1 knows the end of the round");

@@ -17,7 +17,8 @@ async fn a_refunded_ticket_is_offered_to_the_first_person_on_the_list() {
     let staff = coordinator();
     let event = shop::put_on_sale(&staff, &Terms { name: "Turandot".into(), ..Terms::free(1).priced(2550) }).await;
     let path = format!("/event/{event}/waitlist");
-    let ((ada, email), (ben, bens_email)) = (account(2, "ada").await, account(3, "ben").await);
+    let (ada, email) = account(2, "ada").await;
+    let (ben, bens_email) = account(3, "ben").await;
     let wanted = json!({"quantity": 1, "max_price": 3000});
     let _ = ada.post(&path, &wanted).await.problem(409, "wrong_state");
     let order = shop::buy(&buyer(1), &event, 0).await;
@@ -54,14 +55,17 @@ async fn a_refunded_ticket_is_offered_to_the_first_person_on_the_list() {
 
 #[tokio::test]
 async fn an_offer_lasts_for_hours_unless_the_organiser_chooses_its_time() {
-    let (staff, (ada, _)) = (coordinator(), account(2, "ada").await);
+    let staff = coordinator();
+    let (ada, _) = account(2, "ada").await;
     for (chosen, seconds) in [(None, 86_400), (Some(7200), 7200)] {
         let more = json!({"starts_at": at_second(30 * 86_400), "offer_ttl_s": chosen});
-        let (event, first) = (shop::put_on_sale(&staff, &Terms { more, ..Terms::free(3) }).await, buyer(1));
+        let event = shop::put_on_sale(&staff, &Terms { more, ..Terms::free(3) }).await;
+        let first = buyer(1);
         for seat in [2, 1] {
             shop::buy(&first, &event, seat).await;
         }
-        let (hold, path) = (shop::id(&shop::hold(&first, &event, &[0]).await.expect(201)), format!("/event/{event}/waitlist"));
+        let hold = shop::id(&shop::hold(&first, &event, &[0]).await.expect(201));
+        let path = format!("/event/{event}/waitlist");
         let _ = ada.post(&path, &json!({"quantity": 1})).await.expect(200);
         let earliest = at_second(seconds - 10);
         assert_eq!(first.delete(&format!("/event/{event}/hold/{hold}")).await.status, 204);
@@ -75,7 +79,9 @@ async fn an_offer_lasts_for_hours_unless_the_organiser_chooses_its_time() {
 
 #[tokio::test]
 async fn an_offer_ends_with_the_sale_and_its_revocation_is_mailed() {
-    let (staff, first, (ada, email)) = (coordinator(), buyer(1), account(2, "ada").await);
+    let staff = coordinator();
+    let first = buyer(1);
+    let (ada, email) = account(2, "ada").await;
     let more = json!({"starts_at": at_second(900)});
     let event = shop::put_on_sale(&staff, &Terms { name: "Otello".into(), more, ..Terms::free(1) }).await;
     let path = format!("/event/{event}/waitlist");

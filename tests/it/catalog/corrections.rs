@@ -47,7 +47,8 @@ async fn one_call_creates_venue_plan_and_event_or_reports_everything_that_is_wro
     let expected = ["/hold_ttl_s", "/name", "/performers/1", "/prices/0", "/starts_local", "/ticket_types/0/percent_bps", "/venue/city"];
     assert_eq!(pointers, expected);
 
-    let (key, body) = (new_key(), club(json!({"performers": ["New Band"]})));
+    let key = new_key();
+    let body = club(json!({"performers": ["New Band"]}));
     let created = staff.post_with("/event", &key, &body).await.expect(201);
     assert_eq!((&created["starts_at"], &created["sale"]["capacity"]), (&json!("2031-05-01T19:00:00Z"), &json!(4)));
     assert_eq!(staff.post_with("/event", &key, &body).await.expect(201)["id"], created["id"]);
@@ -57,7 +58,9 @@ async fn one_call_creates_venue_plan_and_event_or_reports_everything_that_is_wro
 
 #[tokio::test]
 async fn the_retry_of_a_deleted_draft_gets_a_definite_answer() {
-    let (staff, key, body) = (coordinator(), new_key(), club(json!({"draft": true})));
+    let staff = coordinator();
+    let key = new_key();
+    let body = club(json!({"draft": true}));
     let draft = id(&staff.post_with("/event", &key, &body).await.expect(201));
     assert_eq!(staff.delete(&format!("/event/{draft}")).await.status, 204);
     let _ = staff.post_with("/event", &key, &body).await.problem(404, "not_found");
@@ -82,12 +85,16 @@ async fn imported_events_are_drafts_with_their_own_capacities_and_conflicts_are_
     })
     .await;
 
-    (rows[0]["key"], rows[0]["starts_at"], rows[1]["name"]) = (json!("barn later"), json!(in_hours(101)), json!("Play"));
+    rows[0]["key"] = json!("barn later");
+    rows[0]["starts_at"] = json!(in_hours(101));
+    rows[1]["name"] = json!("Play");
     let done = import("?publish=true", &rows).await;
     assert!(done["warnings"][0].to_string().contains("overlap") && done["data"][1]["errors"][0]["code"] == "differs", "{done}");
-    (rows[0]["key"], rows[0]["venue"]["time_zone"]) = (json!("barn abroad"), json!("America/New_York"));
+    rows[0]["key"] = json!("barn abroad");
+    rows[0]["venue"]["time_zone"] = json!("America/New_York");
     assert_eq!(import("", &rows).await["venues"], json!({"created": 1, "reused": 1}));
-    let (draft, abroad) = (id(&done["data"][0]), json!({"name": "The Barn", "city": "Ghent", "time_zone": "America/New_York"}));
+    let draft = id(&done["data"][0]);
+    let abroad = json!({"name": "The Barn", "city": "Ghent", "time_zone": "America/New_York"});
     assert_eq!(change(&staff, &draft, json!({"venue": abroad})).await.expect(422)["errors"][0]["pointer"], "/starts_local");
     assert_eq!(change(&staff, &draft, json!({"venue": abroad, "starts_local": "2041-05-01T20:00"})).await.expect(200)["status"], "draft");
 }
@@ -114,7 +121,9 @@ async fn a_draft_is_listed_takes_every_field_and_can_be_deleted() {
 
 #[tokio::test]
 async fn a_price_is_corrected_and_holds_keep_theirs() {
-    let (staff, early, late) = (coordinator(), buyer(1), buyer(2));
+    let staff = coordinator();
+    let early = buyer(1);
+    let late = buyer(2);
     let event = shop::put_on_sale(&staff, &Terms::free(4).priced(2500)).await;
     let correct =
         async |price: u64| staff.patch(&format!("/event/{event}/price"), &json!({"level": 0, "price": price, "reason": "typo"})).await;
@@ -142,7 +151,8 @@ async fn a_price_is_corrected_and_holds_keep_theirs() {
 
 #[tokio::test]
 async fn terms_and_capacity_are_corrected_after_publishing_and_refunds_only_improve() {
-    let (staff, fan) = (coordinator(), buyer(2));
+    let staff = coordinator();
+    let fan = buyer(2);
     let more = json!({"per_user_limit": 1, "on_sale_at": in_hours(72), "refunds": {"who": "buyer"}});
     let event = id(&staff.post("/event", &club(more)).await.expect(201));
     let _ = hold_places(&fan, &event, 1).await.problem(409, "sale_not_open");
@@ -154,7 +164,8 @@ async fn terms_and_capacity_are_corrected_after_publishing_and_refunds_only_impr
     }
     let _ = change(&staff, &event, json!({"refunds": {"keep_bps": 1000}})).await.expect(200);
 
-    let (waiting, capacity) = (buyer(3), format!("/event/{event}/capacity"));
+    let waiting = buyer(3);
+    let capacity = format!("/event/{event}/capacity");
     assert!(waiting.post(&format!("/event/{event}/waitlist"), &json!({"quantity": 2})).await.status < 300);
     assert_eq!(staff.get(&format!("/event/{event}/waitlist/entry")).await.expect(200)["data"][0]["position"], 1);
     let _ = staff.patch(&capacity, &json!({"capacity": 3})).await.problem(409, "wrong_state");
@@ -166,7 +177,8 @@ async fn terms_and_capacity_are_corrected_after_publishing_and_refunds_only_impr
 
 #[tokio::test]
 async fn deadlines_follow_a_postponement_with_or_without_a_date() {
-    let (staff, fan) = (coordinator(), buyer(1));
+    let staff = coordinator();
+    let fan = buyer(1);
     let more = json!({"starts_at": in_hours(5), "refunds": {"who": "buyer", "until_hours_before": 24}});
     let event = shop::put_on_sale(&staff, &Terms { more, ..Terms::free(4) }).await;
     let orders = [id(&shop::buy(&fan, &event, 0).await), id(&shop::buy(&fan, &event, 1).await)];

@@ -14,7 +14,10 @@ async fn a_visitor_counts_once_on_all_nodes() {
     let venue = shop::build_venue(&owner, 4).await;
     let body = shop::event_body(&venue, &Terms::free(4));
     let create = async || shop::id(&shop::post_until_done(&owner, "/event", &new_key(), &body).await.expect(201));
-    let [looped, few, network, many] = [create().await, create().await, create().await, create().await];
+    let looped = create().await;
+    let few = create().await;
+    let network = create().await;
+    let many = create().await;
     let nodes = [1, 2, 3].map(|node| cluster.anonymous_client(node));
     let view = async |event: &str, number: usize, address: String| {
         let node = &nodes[number % 3];

@@ -99,11 +99,13 @@ fn restart(cluster: &Cluster, rounds: u64) {
 async fn reads_on_changing_nodes_never_go_back() {
     let cluster = own_cluster();
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(SEATS)).await;
-    let (sold, over) = (Arc::new(AtomicU64::new(0)), Arc::new(AtomicBool::new(false)));
+    let sold = Arc::new(AtomicU64::new(0));
+    let over = Arc::new(AtomicBool::new(false));
     let urls: Vec<String> = (1..=3).map(|node| cluster.url(node)).collect();
     let seller = tokio::spawn(sell(urls, cluster.client(1, Role::Customer), event.clone(), Arc::clone(&sold), Arc::clone(&over)));
     let clients: Vec<Client> = (1..=3).map(|node| cluster.client(node, Role::Customer)).collect();
-    let (page, map) = (format!("/event/{event}"), format!("/event/{event}/seat"));
+    let page = format!("/event/{event}");
+    let map = format!("/event/{event}/seat");
     let mut seen = Seen::default();
     std::thread::scope(|scope| {
         let restarts = scope.spawn(|| restart(&cluster, 3));
@@ -128,7 +130,8 @@ async fn reads_on_changing_nodes_never_go_back() {
                         }
                     }
                     seen.hops += 1;
-                    let (reads, sold) = (seen.reads, sold.load(Ordering::SeqCst));
+                    let reads = seen.reads;
+                    let sold = sold.load(Ordering::SeqCst);
                     assert!(since.elapsed() < 4 * TIMEOUT, "{reads} reads and {sold} sales only");
                 }
             });
@@ -298,7 +301,8 @@ async fn price_filters_apply_to_one_currency() {
         let terms = Terms { name: "Two Currencies".into(), more: json!({"currency": currency}), ..Terms::free(4).priced(price) };
         shop::id(&shop::post_until_done(&owner, "/event", &new_key(), &shop::event_body(&venue, &terms)).await.expect(201))
     };
-    let (euros, yen) = (make(4_000, "EUR").await, make(5_000, "JPY").await);
+    let euros = make(4_000, "EUR").await;
+    let yen = make(5_000, "JPY").await;
     for (filter, expected) in [("currency=EUR&max_price=6000", &euros), ("currency=JPY&max_price=6000", &yen)] {
         let filter = format!("venue={venue}&{filter}");
         assert_eq!(listed(&filter, async || {}).await, std::slice::from_ref(expected));

@@ -96,12 +96,15 @@ async fn a_series_is_listed_once_with_its_next_date_that_has_tickets() {
     let more = json!({"category": "vaudeville", "series": "revue"});
     let sold_out = shop::put_on_sale(&staff, &Terms { more, ..Terms::free(1) }).await;
     let copy = async |day: &str, mut body: serde_json::Value| {
-        (body["copy_of"], body["starts_local"]) = (json!(sold_out), json!(format!("2031-{day}T20:00")));
+        body["copy_of"] = json!(sold_out);
+        body["starts_local"] = json!(format!("2031-{day}T20:00"));
         shop::id(&shop::post_until_done(&staff, "/event", &boxoffice_tests::http::new_key(), &body).await.expect(201))
     };
-    let (cancelled, _draft) = (copy("05-02", json!({})).await, copy("05-03", json!({"draft": true})).await);
+    let cancelled = copy("05-02", json!({})).await;
+    let _draft = copy("05-03", json!({"draft": true})).await;
     let _not_open = copy("05-04", json!({"open_sale": false})).await;
-    let (next, june) = (copy("05-05", json!({})).await, copy("06-01", json!({})).await);
+    let next = copy("05-05", json!({})).await;
+    let june = copy("06-01", json!({})).await;
     let single = copy("05-06", json!({"series": null})).await;
     let _ = shop::hold(&staff, &sold_out, &[0]).await.expect(201);
     let _ = staff.post(&format!("/event/{cancelled}/cancel"), &json!({})).await.expect(200);

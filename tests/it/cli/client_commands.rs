@@ -24,7 +24,8 @@ fn person_at(nobody: Caller, name: &str) -> (Caller, String) {
     let scratch = tempfile::tempdir().expect("a folder");
     let file = scratch.path().join("password");
     std::fs::write(&file, format!("{PASSWORD}\n")).expect("written");
-    let (file, email) = (file.display().to_string(), boxoffice_tests::people::new_email(name));
+    let file = file.display().to_string();
+    let email = boxoffice_tests::people::new_email(name);
     let made = nobody.json(&["user", "create", "--email", &email, "--name", name, "--password-file", &file]);
     let token = nobody.ok(&["user", "login", "--email", &email, "--password-file", &file]).trim().to_owned();
     (Caller { token, ..nobody }, shop::id(&made))
@@ -42,7 +43,8 @@ fn an_old_token_does_not_affect_public_commands() {
 #[test]
 fn an_event_is_created_and_sold_from_the_command_line() {
     let cluster = cluster();
-    let (coordinator, buyer) = (caller(cluster, Role::Coordinator), person(cluster, "Berta").0);
+    let coordinator = caller(cluster, Role::Coordinator);
+    let buyer = person(cluster, "Berta").0;
     let made = coordinator.json(&["venue", "create", "--name", "Hall", "--city", "Ulm", "--country", "DE", "--time-zone", "Europe/Berlin"]);
     same("venue-create.json", &json(&made));
     let venue = shop::id(&made);
@@ -90,7 +92,8 @@ fn an_event_is_created_and_sold_from_the_command_line() {
 #[test]
 fn refusals_have_exit_codes() {
     let cluster = cluster();
-    let (customer, nobody) = (caller(cluster, Role::Customer), Caller { endpoint: cluster.url(1), ..Caller::default() });
+    let customer = caller(cluster, Role::Customer);
+    let nobody = Caller { endpoint: cluster.url(1), ..Caller::default() };
     let missing = "evt_00000000000000000000000000";
     for words in [&["event", "get", missing][..], &["venue", "get", "ven_x"], &["hold", "create", missing, "--best", "1"]] {
         let stderr = customer.refused(3, words);

@@ -38,8 +38,10 @@ fn a_command_connects_to_the_selected_context() {
 
     // Exit code 5 means that the token is missing or the customer's.
     caller.ok(&["context", "use", "gone"]);
-    let (config, url) = (cluster().config(1).display().to_string(), cluster().url(3));
-    let (file, customer) = (("BOXOFFICE_CONFIG", config.as_str()), ("BOXOFFICE_TOKEN", other.token.as_str()));
+    let config = cluster().config(1).display().to_string();
+    let url = cluster().url(3);
+    let file = ("BOXOFFICE_CONFIG", config.as_str());
+    let customer = ("BOXOFFICE_TOKEN", other.token.as_str());
     let code = |variables: &[(&str, &str)], options: &[&str]| caller.run_with(variables, &[&looked[..], options].concat()).code;
     assert_eq!(code(&[("BOXOFFICE_ENDPOINT", "http://127.0.0.1:1"), customer], &["--config", &config]), 0);
     assert_eq!(code(&[("BOXOFFICE_ENDPOINT", "http://127.0.0.1:1")], &["--context", "arena"]), 0);

@@ -156,7 +156,8 @@ fn walk_through(base: &str, folder: &Path) {
     assert!(script.contains(base), "the block names the address that dev prints");
     for walk in 1..=WALKS {
         let output = Command::new("sh").args(["-e", "-u", "-c", &script]).current_dir(folder).output().expect("sh runs");
-        let (out, err) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+        let out = String::from_utf8_lossy(&output.stdout);
+        let err = String::from_utf8_lossy(&output.stderr);
         if output.status.success() && err.is_empty() && out.matches("Ticket: tkt_").count() == 2 && out.contains("/e/evt_") {
             return;
         }
@@ -180,7 +181,8 @@ fn follow_tutorial(dev: &Dev, folder: &Path) {
     // The node that the tutorial starts must end even if a step fails.
     let script = format!("trap 'kill $! 2>/dev/null || true; wait' EXIT\n{script}");
     let output = Command::new("sh").args(["-e", "-c", &script]).current_dir(folder).output().expect("sh runs");
-    let (out, err) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+    let out = String::from_utf8_lossy(&output.stdout);
+    let err = String::from_utf8_lossy(&output.stderr);
     let transcript = format!("--- printed\n{out}\n--- errors\n{err}");
     assert!(output.status.success(), "{transcript}");
     let ticket = out.lines().find_map(|line| line.strip_prefix("Ada bought ")).unwrap_or_default();

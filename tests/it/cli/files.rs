@@ -17,7 +17,8 @@ async fn the_files_of_a_stopped_node_match_the_cluster() {
     let _ = shop::buy(&buyer, &event, 2).await;
     let held = shop::id(&shop::hold(&buyer, &event, &[3]).await.expect(201));
     let group = cluster.group_of_event(&event).to_string();
-    let (config, data) = (cluster.config(3).display().to_string(), cluster.data_dir(3).display().to_string());
+    let config = cluster.config(3).display().to_string();
+    let data = cluster.data_dir(3).display().to_string();
     let words = |more: &[&'static str]| -> Vec<String> {
         let place = ["--data-dir", &data, "--config", &config].map(str::to_owned);
         more.iter().map(|word| (*word).to_owned()).chain(place).collect()

@@ -60,7 +60,8 @@ async fn commands_cover_all_shards_and_fail_without_one() {
 }
 
 async fn sell_a_ticket_in_each_shard(cluster: &Cluster) {
-    let (staff, mut groups) = (cluster.client(1, Role::Coordinator), vec![1, 2]);
+    let staff = cluster.client(1, Role::Coordinator);
+    let mut groups = vec![1, 2];
     while !groups.is_empty() {
         let event = shop::put_on_sale(&staff, &Terms::free(4)).await;
         if let Some(place) = groups.iter().position(|group| *group == cluster.group_of_event(&event)) {

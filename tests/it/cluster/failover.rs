@@ -74,7 +74,8 @@ async fn without_a_majority_reads_continue_and_bookings_are_refused() {
 #[tokio::test]
 async fn a_fan_whose_access_token_has_expired_gets_her_ticket_without_a_majority() {
     let cluster = own_cluster();
-    let (event, visitor) = (shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(1)).await, cluster.anonymous_client(1));
+    let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(1)).await;
+    let visitor = cluster.anonymous_client(1);
     let used = people::log_in(&visitor, &people::register(&visitor, "ada").await.email, people::PASSWORD).await.expect(201);
     let session = people::refresh(&visitor, &used).await.body;
     let ada = people::as_person(&visitor, &session);

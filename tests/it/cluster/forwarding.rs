@@ -74,7 +74,8 @@ async fn a_request_id_is_in_the_logs_of_all_involved_nodes() {
         let somebody = cluster.client(edge, Role::Customer);
         // The id is longer than the part that is forwarded. Nodes forward only its end.
         let nonce = somebody.get("/event").await.header("x-request-id").expect("it is named").replace('-', "");
-        let (write, read) = (format!("a-write-of-a-caller-{nonce}"), format!("a-read-of-a-caller-{nonce}"));
+        let write = format!("a-write-of-a-caller-{nonce}");
+        let read = format!("a-read-of-a-caller-{nonce}");
         let seats = json!({"seats": [0]});
         let _ = somebody
             .send(

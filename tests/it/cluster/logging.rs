@@ -39,7 +39,8 @@ async fn a_full_pipe_a_closed_pipe_and_sighup_cost_only_log_lines() {
             drop((node.stdout.take(), node.stderr.take()));
         }
         shop::eventually("the node to be ready", TIMEOUT, async || cluster.is_ready(1).then_some(())).await;
-        let (visitor, long_path) = (cluster.anonymous_client(1), format!("/event/{}", "x".repeat(20_000)));
+        let visitor = cluster.anonymous_client(1);
+        let long_path = format!("/event/{}", "x".repeat(20_000));
         shop::eventually("dropped lines", TIMEOUT, async || {
             for _ in 0..10 {
                 assert_eq!(visitor.get(&long_path).await.status, 414);

@@ -112,7 +112,8 @@ async fn a_dead_node_is_taken_out(cluster: &Cluster, event: &str) {
 /// A node cannot come back without its data: neither with an empty directory, nor with only the old address book.
 async fn an_old_number_does_not_come_back(cluster: &Cluster) {
     cluster.kill(4);
-    let (data, kept) = (cluster.data_dir(4), cluster.data_dir(4).with_file_name("kept"));
+    let data = cluster.data_dir(4);
+    let kept = cluster.data_dir(4).with_file_name("kept");
     fs::rename(&data, &kept).expect("moved");
     cluster.spawn(4).expect("the process starts");
     shop::eventually("node 4 to end", SOON, async || cluster.has_died(4).then_some(())).await;
@@ -203,12 +204,15 @@ async fn the_last_copy_of_images_and_webhook_messages_survives_a_replacement() {
     // The new node starts from snapshots, so its journal has none of the orders.
     let raft = RaftTuning { snapshot_entries: 10, keep_entries: 2, ..Options::default().raft };
     let mut cluster = Cluster::start(Options { nodes: 1, raft, takes_payments: false, ..Options::default() }).expect("the node starts");
-    let (staff, receiver) = (cluster.client(1, Role::Coordinator), Receiver::start(503).await.expect("a receiver"));
+    let staff = cluster.client(1, Role::Coordinator);
+    let receiver = Receiver::start(503).await.expect("a receiver");
     let hook = shop::id(&staff.post("/webhook", &json!({"url": receiver.url(), "types": ["order.confirmed"]})).await.expect(201));
     let image = shop::id(&uploaded(&staff, "image/png", picture(64, 32, image::ImageFormat::Png)).await);
     let unused = shop::id(&uploaded(&staff, "image/png", picture(64, 16, image::ImageFormat::Png)).await);
     let event = shop::put_on_sale(&staff, &Terms { more: json!({"images": [image]}), ..Terms::free(200) }).await;
-    let (operator, group, mut sold) = (cluster.client(1, Role::Operator), cluster.group_of_event(&event), 0);
+    let operator = cluster.client(1, Role::Operator);
+    let group = cluster.group_of_event(&event);
+    let mut sold = 0;
     let is_purged = |line: &str| line.starts_with(&format!("boxoffice_group_purged_index{{group=\"{group}\"")) && !line.ends_with(" 0");
     while sold < 20 || !operator.get("/metrics").await.text.lines().any(is_purged) {
         shop::buy(&cluster.client(1, Role::Customer), &event, sold).await;

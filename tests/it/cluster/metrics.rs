@@ -87,7 +87,8 @@ async fn the_dashboard_and_the_alerts_use_metrics_that_exist() {
             _ => vec![name.to_owned()],
         });
     }
-    let (dashboard, alerts) = (ops("grafana.json"), ops("alerts.yml"));
+    let dashboard = ops("grafana.json");
+    let alerts = ops("alerts.yml");
     for (file, least) in [(&dashboard, 25), (&alerts, 15)] {
         let expressions = file.lines().filter_map(|line| line.trim().trim_start_matches('"').strip_prefix("expr"));
         let used: BTreeSet<&str> = expressions.flat_map(metrics_in).collect();

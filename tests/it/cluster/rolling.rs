@@ -46,7 +46,8 @@ fn a_rolling_restart_fails_no_purchase() {
     let cluster = own_cluster();
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     let event = runtime.block_on(shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(SEATS)));
-    let (enough, bought) = (AtomicBool::new(false), AtomicU64::new(0));
+    let enough = AtomicBool::new(false);
+    let bought = AtomicU64::new(0);
     let progress = |more: u64| {
         let wanted = bought.load(Ordering::Relaxed) + more;
         runtime.block_on(shop::eventually("purchases", boxoffice_tests::http::TIMEOUT, async || {

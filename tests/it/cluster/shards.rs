@@ -39,7 +39,8 @@ async fn hold_status(buyer: &Client, event: &str) -> u16 {
 #[tokio::test]
 async fn a_shard_that_is_down_fails_only_the_requests_that_need_it() {
     let cluster = start("");
-    let (visitor, (ada, _)) = (cluster.anonymous_client(CATALOG), fan(&cluster, CATALOG).await);
+    let visitor = cluster.anonymous_client(CATALOG);
+    let (ada, _) = fan(&cluster, CATALOG).await;
     let event = shop::put_on_sale(&cluster.client(CATALOG, Role::Coordinator), &Terms::free(5).priced(2500)).await;
     let id = TicketId::parse(shop::buy(&ada, &event, 0).await["tickets"][0].as_str().expect("a ticket")).expect("an id");
     let ticket = format!("/user/ticket/{id}");
@@ -59,7 +60,8 @@ async fn a_shard_that_is_down_fails_only_the_requests_that_need_it() {
     let tickets = ada.get("/user/ticket").await.expect(200);
     assert!(tickets["complete"] == false && tickets["data"][0]["code"].is_string(), "{tickets}");
     let unknown = format!("/user/ticket/{}", TicketId(id.0 + 1));
-    let (map, operator) = (format!("/event/{event}/seat"), cluster.client(CATALOG, Role::Operator));
+    let map = format!("/event/{event}/seat");
+    let operator = cluster.client(CATALOG, Role::Operator);
     let statuses = tokio::join!(status(&visitor, &map), hold_status(&ada, &event), status(&ada, &unknown), status(&operator, "/changes"));
     assert_eq!(statuses, (503, 503, 503, 503), "what is elsewhere is not missing");
 
@@ -125,7 +127,8 @@ async fn a_crowd_at_another_shard_costs_few_calls_and_sees_every_change() {
         let text = visitor.get("/metrics").await.text;
         text.lines().find_map(|line| line.strip_prefix("boxoffice_shard_calls_total ")?.parse::<f64>().ok()).expect("the metric")
     };
-    let (before, since) = (calls().await, Instant::now());
+    let before = calls().await;
+    let since = Instant::now();
     let open =
         async |_| visitor.request("GET", &format!("/event/{event}/seat/stream")).timeout(3 * TIMEOUT).send().await.expect("a stream");
     let streams = join_all((0..20).map(open)).await;
@@ -134,7 +137,8 @@ async fn a_crowd_at_another_shard_costs_few_calls_and_sees_every_change() {
         assert_eq!(join_all(paths.iter().cycle().take(50).map(|path| status(&visitor, path))).await, [200; 50]);
     }
     // Four a second for each path, five for the streams, one for each new stream, and those of workers.
-    let (used, allowed) = (calls().await - before, 60.0 + 20.0 * since.elapsed().as_secs_f64());
+    let used = calls().await - before;
+    let allowed = 60.0 + 20.0 * since.elapsed().as_secs_f64();
     assert!(used <= allowed, "{used} calls for 500 requests");
 
     let _ = shop::hold(&cluster.client(USERS, Role::Customer), &event, &[2]).await.expect(201);
@@ -158,7 +162,8 @@ async fn the_users_of_a_shard_without_a_quorum_book_in_the_other() {
             async || Some(shop::put_on_sale(&coordinator, &Terms::free(5)).await).filter(|event| cluster.group_of_event(event) == group);
         eventually("an event in the group", TIMEOUT, new_event).await
     };
-    let (odd, even) = (in_group(1).await, in_group(2).await);
+    let odd = in_group(1).await;
+    let even = in_group(2).await;
     let new_fan = async || Some(fan(&cluster, 6).await).filter(|(_, id)| cluster.group_of_user(id) == 3);
     let (ada, _) = eventually("an account in g3", TIMEOUT, new_fan).await;
 

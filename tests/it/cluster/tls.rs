@@ -94,7 +94,8 @@ async fn nobody_but_a_node_of_this_cluster_reaches_the_port_of_the_nodes() {
         fs::copy(ours.ca().key.with_file_name(file), scratch.path().join(file)).expect("copied");
     }
     let signed = Folder::at(scratch.path(), "test");
-    let (good, past) = (Validity::days(NODE_DAYS), Validity { from_s: now_s() - 9 * 86_400, until_s: now_s() - 86_400 });
+    let good = Validity::days(NODE_DAYS);
+    let past = Validity { from_s: now_s() - 9 * 86_400, until_s: now_s() - 86_400 };
     for (node, named, validity, reason) in [
         (12, name(2), past, "handshake"),
         (13, peer_name(&ClusterName("other".into()), NodeId(2)), good, "identity"),

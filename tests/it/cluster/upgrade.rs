@@ -102,7 +102,8 @@ impl Stage<'_> {
 /// bought must be sold, and the replicas must agree. Returns the event.
 fn during_a_sale(cluster: &Cluster, runtime: &Runtime, steps: impl FnOnce(&dyn Fn()) + Send) -> String {
     let event = runtime.block_on(shop::put_on_sale(&cluster.client(1, Role::Coordinator), &Terms::free(SEATS)));
-    let (enough, bought) = (AtomicBool::new(false), AtomicU64::new(0));
+    let enough = AtomicBool::new(false);
+    let bought = AtomicU64::new(0);
     let progress = || {
         let wanted = bought.load(Ordering::Relaxed) + 3;
         runtime.block_on(shop::eventually("purchases", TIMEOUT, async || (bought.load(Ordering::Relaxed) >= wanted).then_some(())));
@@ -145,19 +146,24 @@ fn an_earlier_binary_is_replaced_during_a_sale() {
     let _permit = permit(Load::Heavy);
     let earlier = std::env::var_os("UPGRADE_FROM").map_or_else(|| binary::boxoffice().to_owned(), PathBuf::from);
     let mut options = Options::default();
-    (options.raft.snapshot_entries, options.raft.keep_entries) = (10, 2);
-    let (cluster, runtime) = (Cluster::prepare(options).expect("configurations are written"), Runtime::new().expect("a runtime"));
+    options.raft.snapshot_entries = 10;
+    options.raft.keep_entries = 2;
+    let cluster = Cluster::prepare(options).expect("configurations are written");
+    let runtime = Runtime::new().expect("a runtime");
     cluster.provider().spawn().expect("the provider starts");
     for node in 1..=cluster.size() {
         remove_defaults(&cluster.config(node));
         cluster.spawn_program(node, &earlier, None).expect("the earlier binary starts");
     }
     cluster.bootstrap().and_then(|()| cluster.wait_ready()).expect("the cluster is ready");
-    let (staff, buyer) = (cluster.client(1, Role::Coordinator), cluster.client(2, Role::Customer));
+    let staff = cluster.client(1, Role::Coordinator);
+    let buyer = cluster.client(2, Role::Customer);
     let [past, priced] = [(); 2].map(|()| runtime.block_on(archive::put_on_sale(&staff)));
     let refund = format!("/order/{}/refund", shop::id(&runtime.block_on(shop::buy(&buyer, &past, 0))));
     runtime.block_on(archive::move_start(&staff, &past, 2));
-    let (path, key, body) = (format!("/event/{priced}/hold"), new_key(), json!({"seats": [0]}));
+    let path = format!("/event/{priced}/hold");
+    let key = new_key();
+    let body = json!({"seats": [0]});
     let hold = || shop::id(&runtime.block_on(staff.post_with(&path, &key, &body)).expect(201));
     let held = hold();
     during_a_sale(&cluster, &runtime, |progress| {

@@ -141,17 +141,20 @@ async fn a_clock_that_is_a_year_ahead_erases_nobody_and_its_close_can_be_put_rig
     if faketime::library().is_none() {
         return skip("faketime", "install libfaketime");
     }
-    let (clocks, accounts) = (vec!["+0".to_owned()], Accounts { erase_guests_after_days: 0, require_second_factor: false });
+    let clocks = vec!["+0".to_owned()];
+    let accounts = Accounts { erase_guests_after_days: 0, require_second_factor: false };
     let cluster = Cluster::start(Options { nodes: 1, clocks, accounts, ..Options::default() }).expect("the node starts");
     let restart_at = |offset: &str| {
         cluster.kill(1);
         cluster.set_clock(1, offset);
         cluster.spawn(1).and_then(|()| cluster.wait_ready()).expect("it starts");
     };
-    let (staff, visitor) = (cluster.client(1, Role::Coordinator), cluster.anonymous_client(1));
+    let staff = cluster.client(1, Role::Coordinator);
+    let visitor = cluster.anonymous_client(1);
     let in_hours = |hours: i64| format!("{:.0}", Timestamp::now() + hours.hours());
     let event_in = async |hours| shop::put_on_sale(&staff, &Terms { more: json!({"starts_at": in_hours(hours)}), ..Terms::free(4) }).await;
-    let (buyer, chooser) = (people::guest(&visitor, "ada@example.net").await, people::guest(&visitor, "bea@example.net").await);
+    let buyer = people::guest(&visitor, "ada@example.net").await;
+    let chooser = people::guest(&visitor, "bea@example.net").await;
     shop::buy(&buyer, &event_in(720).await, 0).await;
     assert_eq!(shop::tickets(&buyer).await.0.len(), 1);
     let announced = in_hours(24);

@@ -32,7 +32,8 @@ impl Script<'_, '_> {
 
     /// Events from the draft to the cancellation, lists and searches.
     pub async fn events(&mut self, venue: &str) {
-        let (staff, visitor) = (self.coordinator.clone(), self.visitor.clone());
+        let staff = self.coordinator.clone();
+        let visitor = self.visitor.clone();
         let more = json!({"draft": true, "on_sale_at": "2030-01-01T00:00:00Z", "performers": self.pool["prf_"]});
         let event = id(&self.event(venue, Terms { more, ..Terms::free(SEATS) }).await);
         let path = [("id", event.as_str())];
@@ -91,7 +92,8 @@ impl Script<'_, '_> {
 
     /// Holds, payments, orders and refunds of a priced event.
     pub async fn bookings(&mut self, venue: &str) {
-        let (staff, buyer) = (self.coordinator.clone(), self.buyer.clone());
+        let staff = self.coordinator.clone();
+        let buyer = self.buyer.clone();
         let more = json!({"refunds": {"who": "buyer", "keep_bps": 1000}});
         let event = id(&self.event(venue, Terms { more, ..Terms::free(SEATS).priced(4500) }).await);
         let best = json!({"best": {"quantity": 2}});
@@ -131,7 +133,9 @@ impl Script<'_, '_> {
 
     /// Tickets are shown, transferred, and scanned at an event whose doors are open.
     pub async fn tickets(&mut self, venue: &str) {
-        let (staff, (_, ada), (email, bob)) = (self.coordinator.clone(), self.account("ada").await, self.account("bob").await);
+        let staff = self.coordinator.clone();
+        let (_, ada) = self.account("ada").await;
+        let (email, bob) = self.account("bob").await;
         let key = json!({"name": "clock", "scopes": ["tickets"]});
         self.call(&ada, "createKey", &[], key).await;
         let keys = self.call(&ada, "listKeys", &[], Value::Null).await;

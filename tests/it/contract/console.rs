@@ -24,7 +24,8 @@ impl Script<'_, '_> {
         let path = [("id", event.as_str())];
         self.call(&staff, "setCapacity", &path, json!({"capacity": 3})).await;
         let first = id(&self.call(&staff, "createHold", &path, json!({"best": {"quantity": 3}, "in_person": true})).await);
-        let (reservation, places) = ([path[0], ("hold", first.as_str())], |count: u32| json!([{"area": 0, "quantity": count}]));
+        let reservation = [path[0], ("hold", first.as_str())];
+        let places = |count: u32| json!([{"area": 0, "quantity": count}]);
         self.call(&staff, "createReservation", &reservation, json!({"name": "Ida M\u{fc}ller"})).await;
         assert_eq!(id(&self.call(&staff, "listReservations", &[path[0], ("q", "mueller")], Value::Null).await["data"][0]), first);
         self.call(&staff, "releaseReservation", &reservation, json!({"areas": places(1)})).await;
@@ -32,7 +33,8 @@ impl Script<'_, '_> {
         let hold = [path[0], ("hold", hold.as_str())];
         self.call(&staff, "setTicketTypes", &hold, json!({"ticket_types": [null, "Child"]})).await;
         let order = self.call(&staff, "payHold", &hold, json!({"in_person": "cash", "name": "Ida", "email": new_email("ida")})).await;
-        let (ticket, order) = (order["tickets"][1].clone(), id(&order));
+        let ticket = order["tickets"][1].clone();
+        let order = id(&order);
         self.call(&staff, "printOrder", &[("id", &order)], Value::Null).await;
         let resend = async || (staff.post(&format!("/order/{order}/resend"), &json!({})).await.status == 202).then_some(());
         shop::eventually("the order reaches its buyer", TIMEOUT, resend).await;

@@ -43,7 +43,8 @@ impl Generator<'_> {
         match kind.as_str() {
             Some("object") => self.object(schema),
             Some("array") => {
-                let (least, most) = (size(schema, "minItems", 0), size(schema, "maxItems", 3).min(3));
+                let least = size(schema, "minItems", 0);
+                let most = size(schema, "maxItems", 3).min(3);
                 (0..least.max(self.rng.usize(..=most))).map(|_| self.value(name, &schema["items"])).collect()
             }
             Some("integer") => self.number(schema).into(),
@@ -87,7 +88,8 @@ impl Generator<'_> {
     }
 
     fn number(&mut self, schema: &Value) -> u64 {
-        let (least, most) = (schema["minimum"].as_u64().unwrap_or(0), schema["maximum"].as_u64().unwrap_or(u64::MAX));
+        let least = schema["minimum"].as_u64().unwrap_or(0);
+        let most = schema["maximum"].as_u64().unwrap_or(u64::MAX);
         match self.rng.u8(..8) {
             0 => least,
             1 => most,
@@ -96,7 +98,8 @@ impl Generator<'_> {
     }
 
     fn text(&mut self, name: &str, schema: &Value) -> String {
-        let (least, most) = (size(schema, "minLength", 0), size(schema, "maxLength", 80));
+        let least = size(schema, "minLength", 0);
+        let most = size(schema, "maxLength", 80);
         let known: &[&str] = match (schema["format"].as_str(), name) {
             (Some("email"), _) | (_, "email") => return new_email("contract"),
             (Some("date-time"), _) => &["2031-05-01T19:30:00Z", "2030-12-31T23:59:59.999+14:00", "1999-01-01T00:00:00-05:00"],

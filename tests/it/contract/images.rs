@@ -11,7 +11,8 @@ use super::script::Script;
 
 impl Script<'_, '_> {
     pub async fn images(&mut self, venue: &str) {
-        let (staff, visitor) = (self.coordinator.clone(), self.visitor.clone());
+        let staff = self.coordinator.clone();
+        let visitor = self.visitor.clone();
         let image = self.upload(&staff).await;
         for width in ["320", "1280"] {
             self.call(&visitor, "getMedia", &[("hash", &image), ("width", width)], Value::Null).await;

@@ -9,13 +9,15 @@ use super::script::Script;
 impl Script<'_, '_> {
     /// Invites, joins and removes a node, and transfers leaders.
     pub async fn members(&mut self) {
-        let (visitor, operator, admin) =
-            (self.visitor.clone(), self.cluster.client(1, Role::Operator), self.cluster.client(1, Role::Admin));
+        let visitor = self.visitor.clone();
+        let operator = self.cluster.client(1, Role::Operator);
+        let admin = self.cluster.client(1, Role::Admin);
         self.call(&operator, "listMembers", &[], Value::Null).await;
         self.call(&operator, "getClusterStatus", &[], Value::Null).await;
         let new = json!({"peer": "box2.example.net:7580", "http": "http://box2.example.net:7480", "ttl_s": 600});
         let invited = self.call(&admin, "inviteMember", &[], new).await;
-        let (node, token) = (invited["node"].clone(), invited["token"].clone());
+        let node = invited["node"].clone();
+        let token = invited["token"].clone();
         self.call(&visitor, "joinCluster", &[], json!({"node": node, "token": token, "level": Level::newest().0})).await;
         let number = node.to_string();
         self.call(&admin, "removeMember", &[("id", &number)], Value::Null).await;

@@ -14,7 +14,8 @@ const SEATS: u32 = 40;
 impl Script<'_, '_> {
     /// Promo codes and allocations of an event, and holds with a code.
     pub async fn promos(&mut self, venue: &str) {
-        let (staff, buyer) = (self.coordinator.clone(), self.buyer.clone());
+        let staff = self.coordinator.clone();
+        let buyer = self.buyer.clone();
         let event = self.on_sale(venue, Terms::free(SEATS).priced(1000)).await;
         let path = [("id", event.as_str())];
         let aside = json!({"name": "Fans", "action": "add", "seats": [4, 5, 6]});
@@ -34,7 +35,8 @@ impl Script<'_, '_> {
 
     /// An event with price tiers: reads, changes and previews its prices.
     pub async fn prices(&mut self, venue: &str) {
-        let (staff, visitor) = (self.coordinator.clone(), self.visitor.clone());
+        let staff = self.coordinator.clone();
+        let visitor = self.visitor.clone();
         let tiers = json!([{"type": "tiers", "tiers": [{"places": 1, "price": 1000}, {"price": 1200}]}]);
         let event = self.on_sale(venue, Terms { more: json!({"pricing": tiers}), ..Terms::free(SEATS).priced(1000) }).await;
         let path = [("id", event.as_str())];
@@ -60,7 +62,8 @@ impl Script<'_, '_> {
         let link = self.guest(&event, &email).await;
         self.call(&owner, "handOverGuest", &[], json!({"token": link})).await;
         // A guest without tickets gets a link by logging out everywhere.
-        let (cluster, email) = (self.cluster, new_email("lea"));
+        let cluster = self.cluster;
+        let email = new_email("lea");
         let _ = people::guest(&visitor, &email).await.delete("/session?all=true").await.expect(204);
         self.call(&visitor, "eraseGuestByLink", &[], json!({"token": people::link(cluster, &email, "guest").await})).await;
         let idle = self.call(&visitor, "openGuest", &[], json!({"email": new_email("ida")})).await;
@@ -80,7 +83,9 @@ impl Script<'_, '_> {
 
     /// The queue of an event: somebody joins, enters, and holds a seat.
     pub async fn queues(&mut self, venue: &str) {
-        let (staff, visitor, buyer) = (self.coordinator.clone(), self.visitor.clone(), self.buyer.clone());
+        let staff = self.coordinator.clone();
+        let visitor = self.visitor.clone();
+        let buyer = self.buyer.clone();
         let event = self.on_sale(venue, Terms::free(SEATS)).await;
         let path = [("id", event.as_str())];
         let terms = json!({"closes_at": "2031-04-01T09:50:00Z", "identities": ["mail", "partner"], "active_max": 100, "rate_max": 10});
@@ -111,13 +116,15 @@ impl Script<'_, '_> {
 
     /// The waiting list of an event: somebody joins, is offered seats, and leaves.
     pub async fn waitlists(&mut self, venue: &str) {
-        let (buyer, fan) = (self.buyer.clone(), self.cluster.client(1, Role::Customer));
+        let buyer = self.buyer.clone();
+        let fan = self.cluster.client(1, Role::Customer);
         let event = self.on_sale(venue, Terms::free(SEATS)).await;
         let path = [("id", event.as_str())];
         let seats: Vec<u32> = (0..SEATS).collect();
         let hold = id(&self.call(&buyer, "createHold", &path, json!({"seats": seats})).await);
         self.call(&fan, "joinWaitlist", &path, json!({"quantity": 2})).await;
-        let (tout, staff) = (self.cluster.new_token(Role::Customer), self.cluster.client(1, Role::Coordinator));
+        let tout = self.cluster.new_token(Role::Customer);
+        let staff = self.cluster.client(1, Role::Coordinator);
         self.call(&fan.with_token(&tout.token), "joinWaitlist", &path, json!({"quantity": 1})).await;
         self.call(&staff, "removeWaitingBuyer", &[path[0], ("user", &tout.user)], Value::Null).await;
         self.call(&buyer, "releaseHold", &[path[0], ("hold", &hold)], Value::Null).await;

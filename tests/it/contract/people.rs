@@ -13,7 +13,8 @@ const OTHER_PASSWORD: &str = "a better one than that";
 impl Script<'_, '_> {
     /// Pages, public keys, and the state of the node.
     pub async fn nodes(&mut self) {
-        let (visitor, operator) = (self.visitor.clone(), self.cluster.client(1, Role::Operator));
+        let visitor = self.visitor.clone();
+        let operator = self.cluster.client(1, Role::Operator);
         for id in ["getDocs", "getOpenApi", "getJwks", "getTicketKeys", "getHealth", "getReadiness", "getReadReadiness", "getClaim"] {
             self.call(&visitor, id, &[], Value::Null).await;
         }
@@ -37,7 +38,8 @@ impl Script<'_, '_> {
     /// The first admin, and an account from its registration to its last log-out.
     pub async fn accounts(&mut self) {
         let visitor = self.visitor.clone();
-        let (cluster, timeout) = (self.cluster, TIMEOUT);
+        let cluster = self.cluster;
+        let timeout = TIMEOUT;
         let claim = first_admin_token(cluster);
         let root = json!({"token": claim, "email": new_email("root"), "name": "Root", "password": PASSWORD});
         self.call(&visitor, "claimCluster", &[], root).await;
@@ -88,7 +90,8 @@ impl Script<'_, '_> {
 
     /// Registers an account and logs in. Returns its e-mail address and a client.
     pub async fn account(&mut self, name: &str) -> (String, Client) {
-        let (visitor, email) = (self.visitor.clone(), new_email(name));
+        let visitor = self.visitor.clone();
+        let email = new_email(name);
         self.call(&visitor, "register", &[], json!({"email": email, "name": name, "password": PASSWORD})).await;
         let session = self.call(&visitor, "logIn", &[], json!({"email": email, "password": PASSWORD})).await;
         (email, as_person(&visitor, &session))

@@ -36,12 +36,14 @@ impl Balancer {
     /// Starts `haproxy` or `nginx` in front of three nodes, given as `host:port`.
     pub fn start(program: &str, nodes: &[String]) -> Self {
         let folder = tempfile::tempdir_in(binary::scratch()).expect("a folder");
-        let (dir, ports) = (folder.path().display().to_string(), free_ports(2).expect("ports"));
+        let dir = folder.path().display().to_string();
+        let ports = free_ports(2).expect("ports");
         let [http, https] = [0, 1].map(|index| format!("127.0.0.1:{}", ports[index]));
         let issuer = Folder::at(folder.path(), "balancer");
         issuer.make_ca(Validity::days(2), Existing::Keep).expect("a CA");
         issuer.make_node(1, &["127.0.0.1".into()], Validity::days(2), Existing::Keep).expect("a certificate");
-        let (own, certificate) = (issuer.node(1).own, format!("{dir}/tickets.pem"));
+        let own = issuer.node(1).own;
+        let certificate = format!("{dir}/tickets.pem");
         fs::write(&certificate, [own.certificate, own.key].map(|file| fs::read(file).expect("a file")).concat()).expect("a file");
         let has_ipv6 = TcpListener::bind("[::1]:0").is_ok();
         // Without IPv6, a second IPv4 address takes its place.

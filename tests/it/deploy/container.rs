@@ -97,7 +97,8 @@ impl Engine {
             requirements::skip("root", "containers need root, iproute2, util-linux and curl");
             return None;
         }
-        let (permit, folder) = (permit(Load::Light), tempfile::tempdir_in(binary::scratch()).expect("a folder"));
+        let permit = permit(Load::Light);
+        let folder = tempfile::tempdir_in(binary::scratch()).expect("a folder");
         fs::create_dir(folder.path().join("root")).expect("a folder");
         let bridge = network(folder.path());
         configure(&bridge, "ip link add bridge0 type bridge; ip link set bridge0 up");
@@ -129,7 +130,8 @@ impl Engine {
     /// Creates a container with this address in a /24, but starts no process.
     pub fn create(&self, name: &str, address: &str, spec: &Spec) -> Container {
         let network = network(self.folder());
-        let (pid, folder) = (network.child.id(), self.folder().display());
+        let pid = network.child.id();
+        let folder = self.folder().display();
         configure(&self.bridge, &format!("ip link add v{pid} type veth peer name eth0 netns {pid}; ip link set v{pid} master bridge0 up"));
         configure(&network, &format!("ip address add {address}/24 dev eth0; ip link set eth0 up; ip link set lo up"));
         let hosts = (self.folder().join("hosts"), "/etc/hosts".to_owned(), true);
@@ -137,7 +139,8 @@ impl Engine {
             format!("bind '{}' '{target}' {}\n", source.display(), if *is_read_only { "ro" } else { "rw" })
         };
         let binds: String = spec.mounts.iter().chain([&hosts]).map(bind).collect();
-        let (user, variables) = (spec.user, spec.environment.iter().map(|pair| format!("'{pair}' ")).collect::<String>());
+        let user = spec.user;
+        let variables = spec.environment.iter().map(|pair| format!("'{pair}' ")).collect::<String>();
         let script = format!(
             "[ \"${{INSIDE:-}}\" ] || INSIDE=1 exec nsenter --net --target {pid} unshare --mount sh \"$0\" \"$@\"\n\
              set -eu; umask 022; mount -t tmpfs -o mode=755 tmpfs '{folder}/root'; cd '{folder}/root'\n{ROOT}{binds}mount -o remount,ro .\n\

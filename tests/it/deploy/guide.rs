@@ -47,8 +47,10 @@ async fn the_production_guide_leads_to_a_sold_ticket() {
     if !balancer::is_installed("haproxy") {
         return;
     }
-    let (_permit, scratch) = (permit(Load::Light), tempfile::tempdir_in(binary::scratch()).expect("a folder"));
-    let (folder, mail) = (scratch.path(), MailServer::start(0).await.expect("a mail server"));
+    let _permit = permit(Load::Light);
+    let scratch = tempfile::tempdir_in(binary::scratch()).expect("a folder");
+    let folder = scratch.path();
+    let mail = MailServer::start(0).await.expect("a mail server");
     let Some(moto) = Moto::start(folder).await else { return };
     let s3 = moto.create_bucket("tickets").await.endpoint.expect("an address");
     let nodes: Vec<String> = free_ports(3).expect("ports").iter().map(|port| format!("127.0.0.1:{port}")).collect();

@@ -48,7 +48,8 @@ impl Kubernetes {
         let block = shell_blocks("docs/containers.md").into_iter().find(|block| block.contains(containing)).expect("it is documented");
         output(&mut shell(self.engine.folder(), &format!("{KUBECTL}\n{block}")));
         if block.contains("create secret generic boxoffice --from-file=arena/nodes") {
-            let (group, mode) = (&self.pod_spec()["securityContext"]["fsGroup"], &self.pod_spec()["volumes"][0]["secret"]["defaultMode"]);
+            let group = &self.pod_spec()["securityContext"]["fsGroup"];
+            let mode = &self.pod_spec()["volumes"][0]["secret"]["defaultMode"];
             for file in fs::read_dir(self.engine.folder().join("arena/nodes")).expect("the folder").flatten() {
                 let copy = self.engine.volume("config", [0, 0], 0o755).join(file.file_name());
                 fs::copy(file.path(), &copy).and_then(|_| chown(&copy, Some(0), Some(number(group)))).expect("a copy");
@@ -61,8 +62,11 @@ impl Kubernetes {
     fn start(&mut self, ordinal: u64) {
         self.pods.remove(&ordinal);
         self.started += 1;
-        let (pod, name, address) = (self.pod_spec(), format!("boxoffice-{ordinal}"), format!("10.244.0.{}", self.started));
-        let (container, security) = (&pod["containers"][0], &pod["securityContext"]);
+        let pod = self.pod_spec();
+        let name = format!("boxoffice-{ordinal}");
+        let address = format!("10.244.0.{}", self.started);
+        let container = &pod["containers"][0];
+        let security = &pod["securityContext"];
         let mut spec = Spec { user: number(&security["runAsUser"]), ..Spec::of_image() };
         for variable in list(&container["env"]) {
             let value = match text(&variable["valueFrom"]["fieldRef"]["fieldPath"]).as_str() {

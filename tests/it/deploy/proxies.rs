@@ -45,8 +45,10 @@ fn nginx_hides_restarts_and_outages_and_caches_only_what_is_public() {
 #[tokio::test]
 async fn a_write_that_was_sent_is_never_repeated() {
     // One node is down. The others pass the health checks, but die before they respond to anything else.
-    let (heard, listener) = (Arc::new(AtomicU32::new(0)), TcpListener::bind("127.0.0.1:0").await.expect("a port"));
-    let (dying, count) = (listener.local_addr().expect("an address").to_string(), Arc::clone(&heard));
+    let heard = Arc::new(AtomicU32::new(0));
+    let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
+    let dying = listener.local_addr().expect("an address").to_string();
+    let count = Arc::clone(&heard);
     tokio::spawn(async move {
         while let Ok((mut stream, _)) = listener.accept().await {
             let mut request = [0; 4096];
@@ -153,7 +155,9 @@ async fn private_responses_are_not_shared(balancer: &Balancer) {
 
 /// Restarts one node after the other while people buy. Returns how many requests the nodes could not decide in time.
 fn failures_of_a_rolling_restart(runtime: &Runtime, cluster: &Cluster, balancer: &Balancer, event: &str) -> u32 {
-    let (enough, bought, failures) = (AtomicBool::new(false), AtomicU32::new(0), AtomicU32::new(0));
+    let enough = AtomicBool::new(false);
+    let bought = AtomicU32::new(0);
+    let failures = AtomicU32::new(0);
     let buy_on = async |buyer: Client| {
         let succeeded = |reply: reqwest::Result<Reply>| {
             let reply = reply.expect("a response");

@@ -62,7 +62,8 @@ async fn only_buyers_who_hold_seats_cause_requests_to_the_payment_provider() {
     let cluster = Cluster::start(Options { nodes: 1, ..Options::default() }).expect("the node starts");
     let terms = Terms { per_user_limit: 2, ..Terms::free(4).priced(900) };
     let event = shop::put_on_sale(&cluster.client(1, Role::Coordinator), &terms).await;
-    let (ada, eve) = (cluster.client(1, Role::Customer), cluster.client(1, Role::Customer));
+    let ada = cluster.client(1, Role::Customer);
+    let eve = cluster.client(1, Role::Customer);
     let hold = shop::id(&shop::hold(&ada, &event, &[0]).await.expect(201));
     let calls = async || {
         let counts = cluster.provider().client().get("/sandbox/counts").await.expect(200);
@@ -79,7 +80,8 @@ async fn only_buyers_who_hold_seats_cause_requests_to_the_payment_provider() {
 #[tokio::test]
 async fn a_hold_is_paid_by_its_owner_and_while_it_lives() {
     let event = shop::put_on_sale(&coordinator(), &Terms::free(4)).await;
-    let (ada, eve) = (buyer(1), buyer(2));
+    let ada = buyer(1);
+    let eve = buyer(2);
     let hold = shop::id(&shop::hold(&ada, &event, &[0]).await.expect(201));
     let path = format!("/event/{event}/hold/{hold}");
     let _ = shop::pay(&eve, &event, &hold).await.problem(404, "not_found");
@@ -214,7 +216,8 @@ async fn no_response_tells_who_has_an_account() {
 #[tokio::test]
 async fn a_buyer_who_may_have_passed_an_offline_gate_cannot_refund_herself() {
     let more = json!({"starts_at": shop::in_an_hour(), "refunds": {"who": "buyer"}});
-    let (event, ada) = (shop::put_on_sale(&coordinator(), &Terms { more, ..Terms::free(2) }).await, buyer(1));
+    let event = shop::put_on_sale(&coordinator(), &Terms { more, ..Terms::free(2) }).await;
+    let ada = buyer(1);
     let order = shop::id(&shop::buy(&ada, &event, 0).await);
     let _ = ada.post(&format!("/order/{order}/refund"), &json!({})).await.problem(409, "wrong_state");
 }

@@ -65,7 +65,8 @@ async fn trusted_addresses_have_no_limit_but_accounts_do() {
 async fn guessing_passwords_is_slow() {
     let cluster = start(Limits { logins_per_minute: 5, ..Limits::default() });
     let client = Client::at(&cluster.url(1));
-    let (since, mut refused) = (Instant::now(), 0);
+    let since = Instant::now();
+    let mut refused = 0;
     for guess in 0..20 {
         let reply = client.post("/session", &json!({"email": "ada@example.com", "password": format!("guess number {guess}")})).await;
         assert!(matches!(reply.status, 401 | 429), "{}", reply.text);
@@ -91,7 +92,8 @@ async fn a_browser_is_a_known_device_after_registration_or_log_in() {
             assert!(guesses < 30, "somebody guesses on and on");
         }
     };
-    let (ada, bob) = (people::new_email("ada"), people::register(&at(1), "bob").await);
+    let ada = people::new_email("ada");
+    let bob = people::register(&at(1), "bob").await;
     guess(&ada).await;
     let opened = at(1).post("/user", &json!({"email": ada, "name": "Ada", "password": PASSWORD})).await;
     let first = log_in(&ada, &people::device(&opened), PASSWORD).await;

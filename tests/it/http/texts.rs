@@ -8,7 +8,9 @@ use crate::shared::{cluster, coordinator};
 
 #[tokio::test]
 async fn texts_work_in_any_script_and_any_form() {
-    let (staff, visitor, email) = (coordinator(), cluster().anonymous_client(2), new_email("zoe"));
+    let staff = coordinator();
+    let visitor = cluster().anonymous_client(2);
+    let email = new_email("zoe");
     let account = json!({"email": email, "name": "\u{7f8e}".repeat(120), "password": "drei P\u{e4}ssw\u{f6}rter im Schnee"});
     let _ = visitor.post("/user", &account).await.expect(201);
     let zoe = as_person(&visitor, &people::log_in(&visitor, &email, "drei Pa\u{308}sswo\u{308}rter im Schnee").await.expect(201));

@@ -15,7 +15,9 @@ async fn assert_found_in(change: fn(Plan) -> Plan, workload: Workload, faults: &
     for attempt in 1..=3_u32 {
         let (_folder, plan) = plan(workload, faults, Some(bug));
         let plan = change(plan);
-        let (seed, time, fault_lasts) = (plan.seed + u64::from(attempt - 1), plan.time * attempt, plan.fault_lasts * attempt);
+        let seed = plan.seed + u64::from(attempt - 1);
+        let time = plan.time * attempt;
+        let fault_lasts = plan.fault_lasts * attempt;
         let plan = Plan { time, seed, fault_lasts, ..plan };
         let anomalies = run(&plan).await.expect("the run comes to its end").verdict.anomalies;
         if anomalies.iter().any(|anomaly| expected.contains(&anomaly.name.as_str())) {

@@ -55,13 +55,18 @@ async fn a_page_a_hold_and_a_payment_allocate_little() {
         counts.map(u64::from_le_bytes)
     };
     // Background work only adds to a count, so the least one is that of the request.
-    let (mut least, page) = ([[u64::MAX; 2]; 3], format!("/event/{event}"));
+    let mut least = [[u64::MAX; 2]; 3];
+    let page = format!("/event/{event}");
     for seat in 0..40 {
         let buyer = cluster.client(1, Role::Customer);
         let _ = buyer.get(&page).await;
-        let (before, _, paged) = (read(), buyer.get(&page).await.expect(200), read());
-        let (hold, held) = (shop::id(&shop::hold(&buyer, &event, &[seat]).await.expect(201)), read());
-        let (order, paid) = (shop::id(&shop::pay(&buyer, &event, &hold).await.expect(200)), read());
+        let before = read();
+        buyer.get(&page).await.expect(200);
+        let paged = read();
+        let hold = shop::id(&shop::hold(&buyer, &event, &[seat]).await.expect(201));
+        let held = read();
+        let order = shop::id(&shop::pay(&buyer, &event, &hold).await.expect(200));
+        let paid = read();
         for (least, (from, to)) in least.iter_mut().zip([(before, paged), (paged, held), (held, paid)]) {
             *least = [0, 1].map(|kind| least[kind].min(to[kind] - from[kind]));
         }

@@ -55,7 +55,8 @@ fn adapter(provider: &Provider, key: &str, pacer: &Arc<Pacer>) -> StripeProvider
 
 fn charge(number: u128, method: &str) -> Charge {
     let slot = Slot::new(7);
-    let (attempt, order) = (AttemptId::new(1, slot, number), OrderId::for_tickets(1, slot, number << 16));
+    let attempt = AttemptId::new(1, slot, number);
+    let order = OrderId::for_tickets(1, slot, number << 16);
     let total = Money { amount: TOTAL, currency: Currency::parse("EUR").expect("a currency") };
     let origin = Origin { attempt, order, event: EventId::new(1, slot, 1) };
     Charge { origin, total, method: method.to_owned(), begun_s: 0, event_name: "Aida".into(), email: None }
@@ -83,7 +84,8 @@ impl Bench {
 
     /// Refunds a captured payment. Returns the state of the refund, or the code of its refusal.
     async fn refund(&self, charge: &Charge, number: u128, amount: u64) -> Result<RefundState, String> {
-        let (reference, amount) = (self.decided(charge).await.1, Money { amount, ..charge.total });
+        let reference = self.decided(charge).await.1;
+        let amount = Money { amount, ..charge.total };
         let refund = NewRefund { id: RefundId(number), origin: charge.origin, reference: &reference, amount, tickets: &[] };
         match self.stripe.refund(&refund).await.expect("a response") {
             Refunding::Created(report) => Ok(report.state),
@@ -142,7 +144,8 @@ async fn each_payment_method_has_its_result() {
 #[tokio::test]
 async fn payments_are_captured_and_refunded_only_once() {
     let bench = bench(Vec::new());
-    let (stripe, paid) = (&bench.stripe, charge(1, "pm_test_ok"));
+    let stripe = &bench.stripe;
+    let paid = charge(1, "pm_test_ok");
     let (_, reference) = bench.captured(&paid).await;
     assert_eq!(stripe.capture(&reference).await, Ok(CAPTURED));
     assert_eq!(stripe.cancel(&reference).await, Ok(CAPTURED), "a capture that won stays");
@@ -199,7 +202,8 @@ async fn payments_and_refunds_have_amounts_that_stripe_accepts() {
 
 #[tokio::test]
 async fn no_event_is_skipped_even_if_the_provider_has_deleted_it() {
-    let (bench, mut cursor) = (bench(Vec::new()), String::new());
+    let bench = bench(Vec::new());
+    let mut cursor = String::new();
     assert_eq!(bench.follow(&mut cursor).await, []);
     // More than a page, before there is a cursor and after.
     for numbers in [0..105, 105..210] {
@@ -421,7 +425,9 @@ async fn a_confirmation_token_names_its_card_pays_once_and_leads_to_the_bank() {
         let created: serde_json::Value = request.send().await.expect("a response").json().await.expect("JSON");
         created["id"].as_str().expect("a token").to_owned()
     };
-    let (first, again, other) = (token("4242424242424242").await, token("4242424242424242").await, token("4000002760003184").await);
+    let first = token("4242424242424242").await;
+    let again = token("4242424242424242").await;
+    let other = token("4000002760003184").await;
     let paid = bench.decided(&charge(1, &first)).await;
     assert_eq!(bench.decided(&charge(1, &first)).await, paid, "a retry finds the same payment");
     assert_eq!(bench.stripe.find(&charge(1, &first)).await, Ok(Some(paid.clone())), "and so does a search");

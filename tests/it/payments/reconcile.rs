@@ -34,7 +34,8 @@ impl Shop {
 
     async fn open_with(options: Options) -> Self {
         let cluster = Cluster::start(options).expect("the node starts");
-        let (coordinator, buyer) = (cluster.client(1, Role::Coordinator), cluster.client(1, Role::Customer));
+        let coordinator = cluster.client(1, Role::Coordinator);
+        let buyer = cluster.client(1, Role::Customer);
         let terms = Terms { more: json!({"refunds": {"who": "buyer", "keep_bps": 1000}}), ..Terms::free(SEATS).priced(PRICE) };
         let event = shop::put_on_sale(&coordinator, &terms).await;
         Self { cluster, event, coordinator, buyer }

@@ -32,7 +32,8 @@ async fn placed(fan: &Fan) -> Value {
 
 #[tokio::test]
 async fn only_people_who_entered_can_hold_seats() {
-    let (staff, nodes) = (coordinator(), [1, 2, 3].map(|node| cluster().url(node)));
+    let staff = coordinator();
+    let nodes = [1, 2, 3].map(|node| cluster().url(node));
     let queue = Queue::open(&staff, 4, || at_second(3600)).await;
     let fan = queue.person(buyer(1), "ann").await;
     let _ = shop::hold(&fan.client, &queue.event, &[0]).await.problem(403, "admission_required");
@@ -109,7 +110,8 @@ async fn everyone_can_recompute_the_draw() {
     .await;
     let early = draw["closing"]["early"].as_u64().expect("a number");
     let leaves: Vec<Hash> = ids.iter().take(early as usize).map(|&person| leaf(person)).collect();
-    let (list, secret) = (root(&leaves), hash(&draw["draw"]["secret"]));
+    let list = root(&leaves);
+    let secret = hash(&draw["draw"]["secret"]);
     assert_eq!((list, commitment(&secret)), (hash(&draw["closing"]["root"]), hash(&draw["commitment"])));
     let positions = Positions::new(&seed(&secret, &list, early, &signature(round).value()));
     for place in &places {
@@ -163,7 +165,8 @@ fn verify(queue: &Queue, saved: &[String], pass: &str) -> Value {
         std::fs::write(&path, text).expect("written");
         format!("--{option}={}", path.display())
     });
-    let (options, key): (Vec<String>, _) = (options.collect(), public_key());
+    let options: Vec<String> = options.collect();
+    let key = public_key();
     let words = ["queue", "verify", &queue.event, "--beacon-key", &key].into_iter().chain(options.iter().map(String::as_str));
     let report = stranger().json(&words.collect::<Vec<_>>());
     assert!(report["does_not_prove"].to_string().contains("the owner of --beacon-key could choose it"), "{report:#}");
@@ -174,7 +177,8 @@ fn verify(queue: &Queue, saved: &[String], pass: &str) -> Value {
 async fn people_who_may_bypass_the_queue_get_a_code_by_mail() {
     let staff = coordinator();
     let queue = Queue::open(&staff, 4, || at_second(3600)).await;
-    let (email, path) = (new_email("ida"), queue.path());
+    let email = new_email("ida");
+    let path = queue.path();
     let _ = staff.post(&format!("{path}/bypass"), &json!({"email": email, "reason": "Needs an assistant."})).await.expect(204);
     let message = cluster().email_with(&email, "Your code for the queue").await.expect("an e-mail");
     let code = code_in(&message).expect("a code");
@@ -192,7 +196,8 @@ async fn places_survive_a_crash_and_the_loss_of_a_list() {
     let raft = RaftTuning { snapshot_entries: 20, keep_entries: 10, ..Options::default().raft };
     let cluster = Cluster::start(Options { raft, ..Options::default() }).expect("the cluster starts");
     let queue = Queue::open(&cluster.client(1, Role::Coordinator), 4, || at_second(3600)).await;
-    let (mut fans, mut numbers) = (Vec::new(), Vec::new());
+    let mut fans = Vec::new();
+    let mut numbers = Vec::new();
     // Each join is an entry of its own, so the group takes snapshots.
     for number in 0..60 {
         let fan = queue.person(cluster.client(number % 3 + 1, Role::Customer), &format!("fan {number}")).await;

@@ -75,7 +75,8 @@ async fn open_queue(world: &World) -> EventId {
     world.bootstrap().await;
     let event = stage::set(world, "sessions").await[0];
     stage::queue(world, event).await;
-    let (backend, rng) = (world.inspect(1, Node::backend).expect("the node runs"), Rng::new(1, "requests"));
+    let backend = world.inspect(1, Node::backend).expect("the node runs");
+    let rng = Rng::new(1, "requests");
     let cx = || context(&rng, Freshness::Local);
     let request = fresh_request(&rng);
     eventually("a drained queue", TIMEOUT, async || {
@@ -89,7 +90,8 @@ async fn open_queue(world: &World) -> EventId {
 
 /// Lets [`PERSON`] enter with an account. Their session moves to it, which ends it for the previous account.
 async fn enter(world: &World, node: u64, event: EventId, user: UserId) {
-    let (backend, rng) = (world.inspect(node, Node::backend).expect("the node runs"), Rng::new(1, "entering"));
+    let backend = world.inspect(node, Node::backend).expect("the node runs");
+    let rng = Rng::new(1, "entering");
     let enter = async || backend.enter_queue(context(&rng, Freshness::Local), user, event, PERSON, Identity::Mail).await.ok();
     eventually("a session", TIMEOUT, async || enter().await.filter(|session| session.user == user)).await;
 }
@@ -110,7 +112,8 @@ fn hold_of(seats: Range<u32>) -> HoldInput {
 /// Lets [`PERSON`] enter with an account, and waits until node 3 knows it.
 async fn enter_at_node_3(world: &World, event: EventId, user: UserId) -> Arc<dyn Backend> {
     enter(world, 3, event, user).await;
-    let (backend, rng) = (world.inspect(3, Node::backend).expect("the node runs"), Rng::new(1, "catching up"));
+    let backend = world.inspect(3, Node::backend).expect("the node runs");
+    let rng = Rng::new(1, "catching up");
     eventually("the session on node 3", TIMEOUT, async || backend.queue(context(&rng, Freshness::Linearizable), event).await.ok()).await;
     backend
 }
@@ -124,7 +127,8 @@ fn isolate_node_3(world: &World) {
 
 /// Buys all seats through node 1. That ends the session of the account, and uses up the place.
 async fn buy_all(world: &World, event: EventId, user: UserId) {
-    let (backend, rng) = (world.inspect(1, Node::backend).expect("the node runs"), Rng::new(1, "buying"));
+    let backend = world.inspect(1, Node::backend).expect("the node runs");
+    let rng = Rng::new(1, "buying");
     let write = |request| WriteContext { cx: context(&rng, Freshness::Local), caller: customer(user), request };
     let [holding, paying] = [(); 2].map(|()| fresh_request(&rng));
     let hold = async || backend.hold(write(holding), event, hold_of(0..world.options.seats)).await.ok();
@@ -134,7 +138,8 @@ async fn buy_all(world: &World, event: EventId, user: UserId) {
 }
 
 async fn enter_at_an_isolated_node(world: &World) {
-    let (event, [ended, open]) = (open_queue(world).await, accounts());
+    let event = open_queue(world).await;
+    let [ended, open] = accounts();
     let behind = enter_at_node_3(world, event, ended).await;
     isolate_node_3(world);
     enter(world, 1, event, open).await;
@@ -143,7 +148,8 @@ async fn enter_at_an_isolated_node(world: &World) {
 }
 
 async fn join_again_at_an_isolated_node(world: &World) {
-    let (event, [user, _]) = (open_queue(world).await, accounts());
+    let event = open_queue(world).await;
+    let [user, _] = accounts();
     let behind = enter_at_node_3(world, event, user).await;
     isolate_node_3(world);
     buy_all(world, event, user).await;
@@ -153,12 +159,14 @@ async fn join_again_at_an_isolated_node(world: &World) {
 
 /// Such a node receives no entries, but still forwards commands.
 async fn join_the_waiting_list_at_a_node_with_a_full_disk(world: &World) {
-    let (event, [buyer, second]) = (open_queue(world).await, accounts());
+    let event = open_queue(world).await;
+    let [buyer, second] = accounts();
     let behind = enter_at_node_3(world, event, buyer).await;
     world.disks[&3].set_capacity(Some(world.disks[&3].used()));
     eventually("a full disk", TIMEOUT, async || world.inspect(3, |node| node.raft().status().writable).filter(|has_room| !has_room)).await;
     buy_all(world, event, buyer).await;
-    let (rng, input) = (Rng::new(1, "waiting list"), WaitlistInput { quantity: 1, max_price: None, person: Some(PERSON), mailbox: None });
+    let rng = Rng::new(1, "waiting list");
+    let input = WaitlistInput { quantity: 1, max_price: None, person: Some(PERSON), mailbox: None };
     let write = WriteContext { cx: context(&rng, Freshness::Local), caller: customer(second), request: fresh_request(&rng) };
     let response = behind.join_waitlist(write, event, input).await;
     let current = world.inspect(1, Node::backend).expect("the node runs");
@@ -167,10 +175,12 @@ async fn join_the_waiting_list_at_a_node_with_a_full_disk(world: &World) {
 }
 
 async fn hold_during_an_overload(world: &World) {
-    let (event, [ended, open]) = (open_queue(world).await, accounts());
+    let event = open_queue(world).await;
+    let [ended, open] = accounts();
     enter(world, 1, event, ended).await;
     enter(world, 1, event, open).await;
-    let (backend, rng) = (world.inspect(1, Node::backend).expect("the node runs"), Rng::new(1, "holds"));
+    let backend = world.inspect(1, Node::backend).expect("the node runs");
+    let rng = Rng::new(1, "holds");
     let write = |user, request| WriteContext { cx: context(&rng, Freshness::Local), caller: customer(user), request };
     world.inspect(1, |node| node.overload(world.event_group(event))).expect("the node runs");
     let shed = backend.check_hold_capacity(event).expect_err("the node is overloaded");

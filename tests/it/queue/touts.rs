@@ -71,7 +71,8 @@ async fn buy(queue: &Queue, fan: &Fan, session: &Value, seats: &[u32]) {
 #[tokio::test]
 async fn the_limit_counts_per_person_across_accounts_and_entries() {
     let queue = queue(&staff(), Terms { per_user_limit: 4, ..Terms::free(100) }, 50).await;
-    let (home, email) = ("198.51.1.1", new_email("tout"));
+    let home = "198.51.1.1";
+    let email = new_email("tout");
     let mailbox = queue.mailbox(cluster(), guest(home, &email).await, &email).await;
     for (first, person) in [(0, mailbox), (10, queue.person(buyer(), "member").await)] {
         buy(&queue, &person, &join_and_enter(&person).await, &seats(first, 3)).await;
@@ -128,7 +129,8 @@ async fn one_network_does_not_freeze_the_admission_and_staff_void_its_places() {
     let inside = staff.get(&format!("{}/inside", queue.path())).await.expect(200)["data"].as_array().expect("a list").clone();
     assert_eq!(inside.iter().map(|one| &one["in_network"]).collect::<Vec<_>>(), [4, 4, 4, 4, 1, 1]);
     let people: Vec<&Value> = inside[..4].iter().map(|one| &one["person"]).collect();
-    let (path, body) = (format!("{}/void", queue.path()), json!({"people": people, "reason": "Bots."}));
+    let path = format!("{}/void", queue.path());
+    let body = json!({"people": people, "reason": "Bots."});
     let _ = staff.post(&path, &json!({"people": ["0".repeat(32)], "reason": "Typo."})).await.problem(422, "validation_failed");
     let _ = staff.post(&path, &body).await.expect(204);
     let _ = bots[0].enter().await.problem(409, "not_in_queue");
@@ -144,7 +146,8 @@ async fn terms_that_contradict_each_other_are_refused() {
     let event = shop::put_on_sale(&staff, &Terms::free(1)).await;
     let path = format!("/event/{event}/queue/create");
     let create = async |identities: Value, opened_before: i64| {
-        let (closes_at, before) = (at_second(600), at_second(opened_before));
+        let closes_at = at_second(600);
+        let before = at_second(opened_before);
         let terms = json!({"closes_at": closes_at, "active_max": 1, "rate_max": 1, "identities": identities, "opened_before": before});
         staff.post(&path, &terms).await
     };
@@ -159,8 +162,11 @@ async fn terms_that_contradict_each_other_are_refused() {
 
 #[tokio::test]
 async fn joining_the_waiting_list_early_gives_no_advantage() {
-    let (event, visitor) = (shop::put_on_sale(&staff(), &Terms::free(1).priced(2500)).await, cluster().anonymous_client(1));
-    let (path, bait, any) = (format!("/event/{event}/waitlist"), json!({"quantity": 1, "max_price": 1}), json!({"quantity": 1}));
+    let event = shop::put_on_sale(&staff(), &Terms::free(1).priced(2500)).await;
+    let visitor = cluster().anonymous_client(1);
+    let path = format!("/event/{event}/waitlist");
+    let bait = json!({"quantity": 1, "max_price": 1});
+    let any = json!({"quantity": 1});
     let email = people::register(&visitor, "tout").await.email;
     let tout = people::as_person(&visitor, &people::log_in(&visitor, &email, PASSWORD).await.expect(201));
     let _ = tout.post(&path, &bait).await.problem(403, "email_unconfirmed");
@@ -179,7 +185,8 @@ async fn joining_the_waiting_list_early_gives_no_advantage() {
 
 #[tokio::test]
 async fn the_waiting_list_asks_for_the_proof_of_the_queue_and_counts_its_person() {
-    let (staff, visitor) = (staff(), cluster().anonymous_client(1));
+    let staff = staff();
+    let visitor = cluster().anonymous_client(1);
     let event = shop::put_on_sale(&staff, &Terms { per_user_limit: 2, ..Terms::free(2) }).await;
     let queue = Queue::with_terms(&staff, event, json!({"closes_at": at_second(-60), "active_max": 50, "identities": ["partner"]})).await;
     let member = queue.person(buyer(), "member").await;
@@ -198,7 +205,8 @@ async fn a_second_wave_of_seats_goes_to_the_people_in_the_queue() {
     let [block, list] = ["block", "waitlist"].map(|step| format!("/event/{}/{step}", queue.event));
     let second_wave = |action: &str| json!({"action": action, "seats": [1, 2], "reason": "The second wave."});
     let _ = staff.post(&block, &second_wave("block")).await.expect(200);
-    let (first, next) = (queue.person(buyer(), "first").await, queue.person(buyer(), "next").await);
+    let first = queue.person(buyer(), "first").await;
+    let next = queue.person(buyer(), "next").await;
     buy(&queue, &first, &join_and_enter(&first).await, &[0]).await;
     next.join().await;
     let outsider = buyer();
@@ -210,8 +218,10 @@ async fn a_second_wave_of_seats_goes_to_the_people_in_the_queue() {
 
 #[tokio::test]
 async fn a_release_does_not_look_at_entries_that_cannot_use_the_seat() {
-    let (event, first) = (shop::put_on_sale(&staff(), &Terms::free(1).priced(2500)).await, buyer());
-    let (list, hold) = (format!("/event/{event}/waitlist"), id(&shop::hold(&first, &event, &[0]).await.expect(201)));
+    let event = shop::put_on_sale(&staff(), &Terms::free(1).priced(2500)).await;
+    let first = buyer();
+    let list = format!("/event/{event}/waitlist");
+    let hold = id(&shop::hold(&first, &event, &[0]).await.expect(201));
     for number in 0..40 {
         let terms =
             if number % 2 == 0 { json!({"quantity": 1, "max_price": number}) } else { json!({"quantity": 2, "max_price": 3000 + number}) };
@@ -240,7 +250,8 @@ async fn the_close_moves_for_staff_and_after_an_outage_until_the_list_is_closed(
     let _ = postpone(&closed, 600).await.problem(409, "wrong_state");
 
     let queue = Queue::open(&staff, 4, || at_second(8)).await;
-    let (closes_at, fan) = (at_second(8), queue.person(cluster.client(1, Role::Customer), "fan").await);
+    let closes_at = at_second(8);
+    let fan = queue.person(cluster.client(1, Role::Customer), "fan").await;
     [2, 3].into_iter().for_each(|node| cluster.kill(node));
     eventually("the announced close", TIMEOUT, async || (at_second(0) > closes_at).then_some(())).await;
     [2, 3].into_iter().for_each(|node| cluster.spawn(node).expect("the node starts"));

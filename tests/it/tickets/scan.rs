@@ -23,10 +23,12 @@ pub const SOON: i64 = 1800;
 pub fn at_second(offset: i64) -> String {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("after 1970").as_secs();
     let at = now.checked_add_signed(offset).expect("a moment");
-    let (days, second) = (at / 86_400, at % 86_400);
+    let days = at / 86_400;
+    let second = at % 86_400;
     // Converts days since 1970 to a date: H. Hinnant, "chrono-compatible low-level date algorithms".
     let shifted = days + 719_468;
-    let (era, day_of_era) = (shifted / 146_097, shifted % 146_097);
+    let era = shifted / 146_097;
+    let day_of_era = shifted % 146_097;
     let year_of_era = (day_of_era - day_of_era / 1460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
     let day_of_year = day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
     let month = (5 * day_of_year + 2) / 153;
@@ -113,7 +115,8 @@ async fn only_one_of_two_concurrent_scans_admits() {
     let good = code(&somebody, &bought(&somebody, &event, 1).await).await;
     let gates: Vec<Client> = (0..9).map(|gate| staff.moved_to(&cluster().url(gate % 3 + 1))).collect();
     let scans = gates.iter().enumerate().map(|(number, gate)| {
-        let (event, good) = (&event, &good);
+        let event = &event;
+        let good = &good;
         async move { scan(gate, event, &format!("Gate {number}"), "n", good).await.status }
     });
     let responses = futures_join(scans).await;
@@ -196,7 +199,8 @@ async fn a_refunded_ticket_is_refused() {
 async fn a_ticket_is_given_to_another_account_and_the_old_code_dies() {
     let staff = coordinator();
     let event = shop::put_on_sale(&staff, &tonight(4)).await;
-    let ((ada, own), (bob, email)) = (account(1, "ada").await, account(2, "bob").await);
+    let (ada, own) = account(1, "ada").await;
+    let (bob, email) = account(2, "bob").await;
     let ticket = bought(&ada, &event, 0).await;
     let old = code(&ada, &ticket).await;
     let path = format!("/user/ticket/{ticket}/transfer");
@@ -241,7 +245,8 @@ async fn a_ticket_is_given_to_another_account_and_the_old_code_dies() {
     shop::eventually("both lists tell the same", TIMEOUT, async || {
         let state =
             |list: &[Value]| list.iter().find(|one| one["id"] == ticket.as_str()).map(|one| (one["state"].clone(), one["pending"].clone()));
-        let (ada, bob) = (state(&shop::tickets(&ada).await.0), state(&shop::tickets(&bob).await.0));
+        let ada = state(&shop::tickets(&ada).await.0);
+        let bob = state(&shop::tickets(&bob).await.0);
         (ada == Some(("transferred".into(), false.into())) && bob == Some(("checked_in".into(), false.into()))).then_some(())
     })
     .await;
@@ -324,9 +329,11 @@ async fn only_the_owner_gets_a_tickets_image() {
 async fn tickets_are_listed_by_time_and_for_the_coordinator() {
     let staff = coordinator();
     let soon = Terms { more: json!({"starts_at": at_second(SOON), "entry": {"doors_after_s": 0}}), ..Terms::free(3) };
-    let (past, coming) = (shop::put_on_sale(&staff, &soon).await, shop::put_on_sale(&staff, &tonight(3)).await);
+    let past = shop::put_on_sale(&staff, &soon).await;
+    let coming = shop::put_on_sale(&staff, &tonight(3)).await;
     let somebody = buyer(1);
-    let (old, new) = (bought(&somebody, &past, 0).await, bought(&somebody, &coming, 0).await);
+    let old = bought(&somebody, &past, 0).await;
+    let new = bought(&somebody, &coming, 0).await;
     // The doors of the first event close as soon as it starts.
     let _ = staff.post(&format!("/event/{past}/postpone"), &json!({"starts_at": at_second(5)})).await.expect(200);
     let ids = async |query: &str| -> Vec<String> {
@@ -347,11 +354,13 @@ async fn tickets_are_listed_by_time_and_for_the_coordinator() {
 
 #[tokio::test]
 async fn a_copied_code_no_longer_admits_once_it_is_replaced() {
-    let (staff, visitor) = (coordinator(), cluster().anonymous_client(2));
+    let staff = coordinator();
+    let visitor = cluster().anonymous_client(2);
     let event = shop::put_on_sale(&staff, &tonight(1)).await;
     let guest = people::as_person(&visitor, &visitor.post("/user/guest", &json!({"email": people::new_email("gsu")})).await.expect(201));
     let ticket = bought(&guest, &event, 0).await;
-    let (copied, path) = (code(&guest, &ticket).await, format!("/user/ticket/{ticket}/reissue"));
+    let copied = code(&guest, &ticket).await;
+    let path = format!("/user/ticket/{ticket}/reissue");
     let _ = buyer(1).post(&path, &json!({})).await.problem(404, "not_found");
     let _ = guest.post(&path, &json!({})).await.expect(204);
     refused(scan(&staff, &event, "North", "n2", &copied).await, "transferred");
@@ -361,7 +370,8 @@ async fn a_copied_code_no_longer_admits_once_it_is_replaced() {
 
 #[tokio::test]
 async fn without_transfers_codes_are_final_once_the_doors_open() {
-    let (owner, more) = (buyer(1), json!({"starts_at": at_second(SOON), "entry": {"transfer": false}}));
+    let owner = buyer(1);
+    let more = json!({"starts_at": at_second(SOON), "entry": {"transfer": false}});
     let event = shop::put_on_sale(&coordinator(), &Terms { more, ..Terms::free(1) }).await;
     let path = format!("/user/ticket/{}/reissue", bought(&owner, &event, 0).await);
     let _ = owner.post(&path, &json!({})).await.problem(409, "wrong_state");

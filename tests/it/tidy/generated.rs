@@ -18,7 +18,8 @@ fn same(fresh: &Path, kept: &Path) {
 
 #[test]
 fn the_generated_code_matches_the_proto_file() {
-    let (dir, proto) = (tempfile::tempdir().expect("a folder"), source_tree().join("raft/proto"));
+    let dir = tempfile::tempdir().expect("a folder");
+    let proto = source_tree().join("raft/proto");
     let files = protox::compile([proto.join("peer.proto")], [&proto]).expect("it compiles");
     tonic_prost_build::configure().bytes(".").out_dir(dir.path()).compile_fds(files).expect("it is written");
     same(&dir.path().join("boxoffice.peer.rs"), &source_tree().join("raft/generated/boxoffice.peer.rs"));

@@ -43,7 +43,8 @@ impl Cluster {
     /// The same for a node of this shard.
     pub fn add_node_in(&mut self, shard: &str) -> anyhow::Result<u64> {
         let node = self.make_room()?;
-        let (peer, http) = (self.peer_address(node), self.url(node));
+        let peer = self.peer_address(node);
+        let http = self.url(node);
         let invited = self.json(&["cluster", "add", "--peer", &peer, "--http", &http, "--shard", shard, "-o", "json"])?;
         ensure!(invited["node"] == node, "expected an invitation for node {node}: {invited}");
         let token = self.config(node).with_extension("token");

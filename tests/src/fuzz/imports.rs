@@ -17,7 +17,8 @@ pub fn plan_import(bytes: &[u8]) -> bool {
         }
         Err(_) => false,
     };
-    let (strict, mended) = (read(Fix::None), read(Fix::Renumber));
+    let strict = read(Fix::None);
+    let mended = read(Fix::Renumber);
     assert!(mended || !strict, "a valid plan needs no corrections");
     mended
 }

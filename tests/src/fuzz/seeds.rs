@@ -70,7 +70,8 @@ fn plans() -> anyhow::Result<Vec<Vec<u8>>> {
     };
     let row = json!({"row_number": "1", "uuid": "r", "position": {"x": 0, "y": 0}, "seats": [seat("1", 0), seat("2", 20)]});
     let zone = json!({"name": "Main", "uuid": "z", "position": {"x": 0, "y": 0}, "rows": [row], "areas": []});
-    let (categories, size) = (json!([{"name": "A", "color": "#fff"}]), json!({"width": 100, "height": 100}));
+    let categories = json!([{"name": "A", "color": "#fff"}]);
+    let size = json!({"width": 100, "height": 100});
     let pretix = json!({"name": "Small", "categories": categories, "zones": [zone], "size": size});
     let chart: Value = serde_json::from_slice(demo::SEATSIO_CHART)?;
     let bowls = [json!({"bowl": {"capacity": 5000}}), json!({"bowl": {"name": "Arena", "capacity": 12_000}})];

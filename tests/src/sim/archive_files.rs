@@ -73,7 +73,8 @@ pub fn lose_some(world: &World, rng: &Rng, group: GroupId) {
     let founders: Vec<u64> = world.holders(group).into_iter().filter(|node| *node <= world.options.nodes).collect();
     let victims = if world.options.may_lose_a_node() { 1 } else { founders.len().saturating_sub(1) };
     for node in founders.into_iter().take(victims).filter(|_| !files.is_empty() && rng.per_mille(700)) {
-        let (disk, deletes) = (&world.disks[&node], rng.per_mille(500));
+        let disk = &world.disks[&node];
+        let deletes = rng.per_mille(500);
         for (id, _) in &files {
             world.lost_files.lock().insert((node, Some(*id)));
             // The file may be gone already, or the disk may be down.

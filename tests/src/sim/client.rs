@@ -83,7 +83,8 @@ impl Client {
         let rng = Rng::new(world.options.seed, &format!("client {number}"));
         let slot = Slot::new(rng.next() as u16);
         let user = UserId::new(BEGIN_US / 1000, slot, u128::from(rng.next()));
-        let (caller, rounds) = (Caller { user, role: Role::Customer }, BTreeMap::new());
+        let caller = Caller { user, role: Role::Customer };
+        let rounds = BTreeMap::new();
         let people = queue.map(|queue| People::new(queue, user));
         Self { world, history, rng, caller, events, rounds, acknowledged: Vec::new(), failed: Vec::new(), people, stop }
     }
@@ -136,8 +137,11 @@ impl Client {
     fn copy(&self, intent: &Intent) {
         for _ in 0..self.rng.below(COPIES_MAX + 1) {
             let most_ms = if self.rng.per_mille(300) { 2_500 } else { 100 };
-            let (delay, rng) = (Duration::from_millis(self.rng.below(most_ms)), self.rng.clone());
-            let (world, history, intent) = (Arc::clone(&self.world), Arc::clone(&self.history), intent.clone());
+            let delay = Duration::from_millis(self.rng.below(most_ms));
+            let rng = self.rng.clone();
+            let world = Arc::clone(&self.world);
+            let history = Arc::clone(&self.history);
+            let intent = intent.clone();
             tokio::spawn(async move {
                 sleep(delay).await;
                 settle(&world, &history, &rng, &intent, 1).await;
@@ -149,13 +153,15 @@ impl Client {
     async fn finish(&mut self) {
         let open = self.history.open_holds(self.caller.user);
         let Some(held) = open.get(self.rng.below(open.len() as u64) as usize) else { return };
-        let (event, hold) = (held.event, held.info.hold);
+        let event = held.event;
+        let hold = held.info.hold;
         let op = match self.rng.below(10) {
             0..4 => Op::Release(event, hold),
             4 => Op::Extend(event, hold),
             _ => Op::Pay(event, hold),
         };
-        let (is_release, is_payment) = (matches!(op, Op::Release(..)), matches!(op, Op::Pay(..)));
+        let is_release = matches!(op, Op::Release(..));
+        let is_payment = matches!(op, Op::Pay(..));
         self.write(op).await;
         if is_payment && self.world.options.layout != Layout::Whole {
             // Its tickets are probably still on their way.
@@ -192,7 +198,8 @@ impl Client {
     async fn read(&mut self) {
         let Some(event) = self.event() else { return };
         let Some(node) = any_holder(&self.world, &self.rng, event.slot()) else { return };
-        let (asked_us, group) = (self.world.trace.now_us(), self.world.event_group(event).0);
+        let asked_us = self.world.trace.now_us();
+        let group = self.world.event_group(event).0;
         let known = self.history.acknowledged(group);
         let cx = context(&self.rng, Freshness::Linearizable);
         let read = self.world.read(node, |backend| async move { backend.seat_map(cx, event).await }).await;
@@ -208,9 +215,11 @@ impl Client {
 
     /// Lists its tickets, which takes a query to each event group of another shard. A complete list has every acknowledged order.
     async fn read_tickets(&self) {
-        let (world, caller) = (&self.world, self.caller);
+        let world = &self.world;
+        let caller = self.caller;
         let Some(node) = self.rng.pick(&world.up_with(world.user_group(caller.user))) else { return };
-        let (cx, asked_us) = (context(&self.rng, Freshness::Linearizable), world.trace.now_us());
+        let cx = context(&self.rng, Freshness::Linearizable);
+        let asked_us = world.trace.now_us();
         let read = world.read(node, |backend| async move { backend.tickets(cx, caller, TicketFilter::default(), TICKETS_MAX, None).await });
         let Some(Ok(read)) = read.await else { return };
         let is_listed = |order: &OrderId| read.value.page.items.iter().any(|view| view.ticket.order == *order);
@@ -246,7 +255,8 @@ pub fn any_holder(world: &World, rng: &Rng, slot: Slot) -> Option<u64> {
 /// responded with it.
 pub async fn read_order(world: &World, history: &History, rng: &Rng, hold: HoldId, order: OrderId) -> bool {
     let Some(node) = any_holder(world, rng, order.slot()) else { return false };
-    let (cx, acknowledged) = (context(rng, Freshness::Linearizable), history.refunds(hold));
+    let cx = context(rng, Freshness::Linearizable);
+    let acknowledged = history.refunds(hold);
     match world.read(node, |backend| async move { backend.order(cx, coordinator(), order).await }).await {
         Some(Ok(read)) => {
             if let Some(lost) = acknowledged.iter().find(|id| read.value.refunds.iter().all(|refund| refund.id.0 != **id)) {
@@ -273,7 +283,8 @@ fn agrees(first: &Done, second: &Done) -> bool {
 
 /// Sends a request once. `None` when there is no response.
 async fn attempt(world: &World, rng: &Rng, intent: &Intent, node: u64) -> Option<BackendResult<(Done, Revision)>> {
-    let (cx, intent) = (context(rng, Freshness::Local), intent.clone());
+    let cx = context(rng, Freshness::Local);
+    let intent = intent.clone();
     let response = world.ask(node, |backend| async move { perform(backend.as_ref(), cx, intent).await }).await;
     // "Not found" comes from a linearizable read, so it has the exception of `World::read`. Any response may be lost.
     let may_be_stale = matches!(response, Some(Err(Failure::NotFound(_)))) && world.has_reverted_node();
@@ -282,7 +293,8 @@ async fn attempt(world: &World, rng: &Rng, intent: &Intent, node: u64) -> Option
 
 /// Executes a request at a node.
 pub async fn perform(backend: &dyn Backend, cx: Context, intent: Intent) -> BackendResult<(Done, Revision)> {
-    let (caller, request) = (Caller { user: intent.user, role: Role::Customer }, intent.request);
+    let caller = Caller { user: intent.user, role: Role::Customer };
+    let request = intent.request;
     let written = match intent.op {
         Op::Hold(event, seats, sale_round) => {
             let choice = Choice::Chosen { seats, areas: Vec::new() };

@@ -20,7 +20,8 @@ pub struct SlowLoops {
 
 impl Spawn for SlowLoops {
     fn spawn(&self, _name: &'static str, mut work: Pin<Box<dyn Future<Output = ()> + Send>>) -> io::Result<()> {
-        let (rng, most_us) = (self.rng.clone(), self.most_us);
+        let rng = self.rng.clone();
+        let most_us = self.most_us;
         let mut pause: Option<Pin<Box<Sleep>>> = None;
         tokio::spawn(std::future::poll_fn(move |cx| {
             let most_us = if rng.per_mille(100) { most_us } else { most_us / 10 + 1 };

@@ -66,7 +66,8 @@ pub async fn invite(world: &World, rng: &Rng, node: u64, shard: Shard) -> String
     let request = fresh_request(rng);
     let invited = stage::retry_on_any(world, |backend| {
         let write = WriteContext { cx: context(rng, Freshness::Local), caller: admin(), request };
-        let (peer, http) = (format!("127.0.0.1:{node}"), format!("http://127.0.0.1:{node}"));
+        let peer = format!("127.0.0.1:{node}");
+        let http = format!("http://127.0.0.1:{node}");
         async move { backend.invite_member(write, peer, http, shard, INVITATION_MAX).await }
     });
     let token = invited.await.value.token;
@@ -78,7 +79,8 @@ pub async fn invite(world: &World, rng: &Rng, node: u64, shard: Shard) -> String
 pub async fn join(world: &World, rng: &Rng, node: u64, token: &str) -> Joined {
     let request = fresh_request(rng);
     let joined = stage::retry_on_any(world, |backend| {
-        let (cx, token) = (context(rng, Freshness::Local), token.to_owned());
+        let cx = context(rng, Freshness::Local);
+        let token = token.to_owned();
         async move { backend.join_cluster(cx, request, node, Level::newest(), &token).await }
     });
     joined.await.value
@@ -111,7 +113,8 @@ fn prepare(world: &World, joined: Joined) -> anyhow::Result<Shard> {
         removed: joined.removed.into_iter().map(NodeId).collect(),
         level: joined.level,
     };
-    let (disk, node): (Arc<dyn Disk>, _) = (Arc::new(world.disks[&joined.node].clone()), NodeId(joined.node));
+    let disk: Arc<dyn Disk> = Arc::new(world.disks[&joined.node].clone());
+    let node = NodeId(joined.node);
     let cluster_id = joined.cluster_id.parse::<ClusterId>().map_err(anyhow::Error::msg)?;
     bootstrap::prepare(&disk, Path::new(DATA_DIR), &ClusterName(joined.cluster), cluster_id, node, &book)?;
     Ok(book.shard_of(node))

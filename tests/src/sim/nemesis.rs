@@ -152,7 +152,8 @@ impl Nemesis {
         if self.rng.per_mille(400) {
             archive_files::lose_some(&self.world, &self.rng, self.world.event_group(past.event));
         }
-        let (up, holders) = (self.world.up(), past.holders());
+        let up = self.world.up();
+        let holders = past.holders();
         let Some((asked, other)) = self.rng.pick(&holders).zip(self.rng.pick(&holders)) else { return };
         tokio::spawn(async move { past.archive_or_recall(asked).await });
         let victim = if self.rng.per_mille(500) { asked } else { other };

@@ -104,7 +104,8 @@ impl Net {
         state.stalled.clear();
         state.refusing.values().for_each(|peers| peers.send_modify(BTreeSet::clear));
         if permanently {
-            (state.loss, state.repeat) = (0, 0);
+            state.loss = 0;
+            state.repeat = 0;
         }
     }
 
@@ -151,8 +152,10 @@ impl Peers for Port {
     }
 
     async fn call(&self, lane: Lane, request: PeerRequest) -> Result<PeerReply, PeerError> {
-        let (net, rng) = (&self.net, &self.net.0.rng);
-        let (from, to) = (request.from().0, request.to().0);
+        let net = &self.net;
+        let rng = &self.net.0.rng;
+        let from = request.from().0;
+        let to = request.to().0;
         if !net.is_current(self.node, self.boot) {
             std::future::pending::<()>().await;
         }
@@ -167,7 +170,8 @@ impl Peers for Port {
         let Some((boot, service)) = service.filter(|_| !net.loses(from, to)) else { return lost(rng, false).await };
         net.0.trace.note(&[from, to, u64::from(request.group().0), lane as u64]);
         if rng.per_mille(net.0.state.lock().repeat) {
-            let (service, request) = (Arc::clone(&service), request.clone());
+            let service = Arc::clone(&service);
+            let request = request.clone();
             tokio::spawn(async move { service.handle(request).await });
         }
         // The receiver continues even if the caller has given up.

@@ -72,7 +72,8 @@ impl Provider {
 
     /// Sets these rates per thousand: calls without a response, and declined payments.
     pub fn set_faults(&self, no_response: u64, declined: u64) {
-        (*self.no_response.lock(), *self.declined.lock()) = (no_response, declined);
+        *self.no_response.lock() = no_response;
+        *self.declined.lock() = declined;
     }
 
     /// From now on, every call gets a response.

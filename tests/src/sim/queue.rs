@@ -93,7 +93,9 @@ impl Queue {
 
     async fn join(&self, world: &World, rng: &Rng, person: PersonId) {
         let Some(node) = any_holder(world, rng, self.event.slot()) else { return };
-        let (cx, event, from) = (context(rng, Freshness::Local), self.event, world.trace.now_us());
+        let cx = context(rng, Freshness::Local);
+        let event = self.event;
+        let from = world.trace.now_us();
         let response = world.ask(node, |backend| async move { backend.join_queue(cx, event, person).await }).await;
         // The response may be lost.
         let place = response.filter(|_| !rng.per_mille(20)).and_then(Result::ok);
@@ -107,7 +109,9 @@ impl Queue {
     /// Asks to enter. `None` = there is no response.
     async fn enter(&self, world: &World, rng: &Rng, person: PersonId, user: UserId) -> Option<BackendResult<()>> {
         let node = any_holder(world, rng, self.event.slot())?;
-        let (cx, event, from) = (context(rng, Freshness::Local), self.event, world.trace.now_us());
+        let cx = context(rng, Freshness::Local);
+        let event = self.event;
+        let from = world.trace.now_us();
         let response = world.ask(node, |backend| async move { backend.enter_queue(cx, user, event, person, Identity::Mail).await }).await;
         let response = response.filter(|_| !rng.per_mille(20));
         let is_in = matches!(&response, Some(Ok(session)) if session.user == user);
@@ -120,9 +124,11 @@ impl Queue {
 
     async fn poll(&self, world: &World, rng: &Rng) {
         let Some(node) = any_holder(world, rng, self.event.slot()) else { return };
-        let (cx, event) = (context(rng, Freshness::Local), self.event);
+        let cx = context(rng, Freshness::Local);
+        let event = self.event;
         let Some(Ok(read)) = world.ask(node, |backend| async move { backend.queue(cx, event).await }).await else { return };
-        let (queue, mut seen) = (read.value, self.seen.lock());
+        let queue = read.value;
+        let mut seen = self.seen.lock();
         let op = seen.polls.len() as u64;
         seen.polls.push(Poll { count: queue.count, root: queue.root.0, threshold: queue.threshold, to: world.trace.now_us(), op });
     }
@@ -158,7 +164,8 @@ impl Queue {
 
     /// Whether early joining has ended by the cluster's time. With a node missing and a wrong clock, that can be an hour behind.
     async fn should_be_closed(&self, world: &World, rng: &Rng) -> bool {
-        let (node, event) = (self.holders(world).first().copied().unwrap_or(1), self.event);
+        let node = self.holders(world).first().copied().unwrap_or(1);
+        let event = self.event;
         let draw = retry(world, node, |backend| {
             let cx = context(rng, Freshness::Linearizable);
             async move { backend.queue_draw(cx, event).await }
@@ -172,7 +179,8 @@ impl Queue {
     }
 
     async fn is_open(&self, world: &World, rng: &Rng) -> bool {
-        let (node, event) = (self.holders(world).first().copied().unwrap_or(1), self.event);
+        let node = self.holders(world).first().copied().unwrap_or(1);
+        let event = self.event;
         let queue = retry(world, node, |backend| {
             let cx = context(rng, Freshness::Linearizable);
             async move { backend.queue(cx, event).await }
@@ -182,8 +190,10 @@ impl Queue {
 
     /// Reads everything that is public, and the join list of each holder. `None` = a node does not respond in time.
     async fn record(&self, world: &World, rng: &Rng) -> Option<Record> {
-        let (event, cx) = (self.event, || context(rng, Freshness::Linearizable));
-        let (mut lists, mut record) = (Vec::new(), Record::default());
+        let event = self.event;
+        let cx = || context(rng, Freshness::Linearizable);
+        let mut lists = Vec::new();
+        let mut record = Record::default();
         for node in self.holders(world) {
             let entries = retry(world, node, |backend| {
                 let cx = cx();

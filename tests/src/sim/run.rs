@@ -81,7 +81,8 @@ async fn play(world: &Arc<World>, history: &Arc<History>, nemesis: &mut Nemesis)
         return world.trace.violation("stuck", "no event is on sale".to_owned());
     };
     events.extend(queue.iter().map(|queue| queue.event));
-    let (mut clients, stop) = (JoinSet::new(), Arc::new(AtomicBool::new(false)));
+    let mut clients = JoinSet::new();
+    let stop = Arc::new(AtomicBool::new(false));
     for number in 0..world.options.clients {
         let client = Client::new(Arc::clone(world), Arc::clone(history), events.clone(), queue.clone(), number, Arc::clone(&stop));
         clients.spawn(client.run());
@@ -99,7 +100,8 @@ async fn play(world: &Arc<World>, history: &Arc<History>, nemesis: &mut Nemesis)
         return;
     }
     world.trace.log(|| "no more faults".to_owned());
-    let (away, growth) = (nemesis.end().await, nemesis.growth.take());
+    let away = nemesis.end().await;
+    let growth = nemesis.growth.take();
     let ending = async {
         if let Some(growth) = growth {
             growth.finish().await;

@@ -72,23 +72,29 @@ pub async fn put_on_sale(world: &World, purpose: &str, count: u64, seats: u32, p
     };
     let shared = rng.clone();
     let venue = retry_on_any(world, move |backend| {
-        let (cx, place) = (context(&shared, Freshness::Local), place());
+        let cx = context(&shared, Freshness::Local);
+        let place = place();
         async move { backend.put_venue(WriteContext { cx, caller: coordinator(), request }, None, place).await }
     })
     .await;
     let venue = venue.value.id;
-    let (request, shared, plan) = (fresh_request(&rng), rng.clone(), plan(seats));
+    let request = fresh_request(&rng);
+    let shared = rng.clone();
+    let plan = plan(seats);
     let planned = retry_on_any(world, move |backend| {
-        let (cx, plan) = (context(&shared, Freshness::Local), plan.clone());
+        let cx = context(&shared, Freshness::Local);
+        let plan = plan.clone();
         async move { backend.put_plan(WriteContext { cx, caller: coordinator(), request }, venue, plan).await }
     })
     .await;
     let plan = planned.value.plan.unwrap_or_else(|| unreachable!("it was just set"));
     let mut events = Vec::new();
     for _ in 0..count {
-        let (request, shared) = (fresh_request(&rng), rng.clone());
+        let request = fresh_request(&rng);
+        let shared = rng.clone();
         let created = retry_on_any(world, move |backend| {
-            let (cx, event) = (context(&shared, Freshness::Local), event(venue, plan, price));
+            let cx = context(&shared, Freshness::Local);
+            let event = event(venue, plan, price);
             async move { backend.save_event(WriteContext { cx, caller: coordinator(), request }, input(event)).await }
         })
         .await;
@@ -110,9 +116,11 @@ pub async fn put_on_sale(world: &World, purpose: &str, count: u64, seats: u32, p
 pub async fn queue(world: &World, event: EventId) -> Hash {
     let rng = Rng::new(world.options.seed, "terms of the queue");
     let soon = Timestamp(BEGIN_US + world.trace.now_us() + rng.range(1_000_000, 5_000_000));
-    let (request, terms) = (fresh_request(&rng), terms(if rng.per_mille(400) { Timestamp(0) } else { soon }));
+    let request = fresh_request(&rng);
+    let terms = terms(if rng.per_mille(400) { Timestamp(0) } else { soon });
     let created = retry_on_holder(world, world.event_group(event), move |backend| {
-        let (cx, terms) = (context(&rng, Freshness::Local), terms.clone());
+        let cx = context(&rng, Freshness::Local);
+        let terms = terms.clone();
         async move { backend.create_queue(WriteContext { cx, caller: coordinator(), request }, event, terms).await }
     });
     created.await.value.commitment

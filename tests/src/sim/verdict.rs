@@ -163,10 +163,8 @@ fn waiting(world: &World, history: &History, events: &[EventId], away: &[u64]) -
         if let Some(wrong) = misplaced(world, group, &all, away) {
             return Some(wrong);
         }
-        let (applied, leaders) = (
-            all.iter().map(|status| status.applied_index).collect::<BTreeSet<_>>(),
-            all.iter().map(|status| status.leader).collect::<BTreeSet<_>>(),
-        );
+        let applied = all.iter().map(|status| status.applied_index).collect::<BTreeSet<_>>();
+        let leaders = all.iter().map(|status| status.leader).collect::<BTreeSet<_>>();
         if applied.len() != 1 || leaders.len() != 1 || leaders.first() == Some(&None) {
             return Some(format!("{group}: applied {applied:?}, leaders {leaders:?}"));
         }
@@ -189,7 +187,8 @@ fn waiting(world: &World, history: &History, events: &[EventId], away: &[u64]) -
     groups.into_iter().find_map(|group| {
         world.inspect(*world.up_with(group).first()?, |live| {
             live.seats(group, |ledger| {
-                let (attempts, refunds) = (ledger.open_attempts(10, 10), ledger.open_refunds(10));
+                let attempts = ledger.open_attempts(10, 10);
+                let refunds = ledger.open_refunds(10);
                 let outbox = ledger.outbox_targets();
                 (!attempts.is_empty() || !refunds.is_empty() || !outbox.is_empty())
                     .then(|| format!("{group}: attempts {attempts:?}, refunds {refunds:?}, outbox {outbox:?}"))

@@ -253,7 +253,8 @@ impl World {
         T: Send + 'static,
         F: Future<Output = T> + Send + 'static,
     {
-        let (was_stale, read) = (self.has_reverted_node(), self.ask(node, call).await);
+        let was_stale = self.has_reverted_node();
+        let read = self.ask(node, call).await;
         read.filter(|_| !was_stale && !self.has_reverted_node())
     }
 
@@ -305,7 +306,9 @@ impl World {
     }
 
     fn raft_options(&self, node: u64) -> RaftOptions {
-        let (options, config, shard) = (&self.options, &self.configs[&node], self.shard_of(node));
+        let options = &self.options;
+        let config = &self.configs[&node];
+        let shard = self.shard_of(node);
         let (heartbeat_ms, election_min_ms, election_max_ms) = options.timers;
         RaftOptions {
             cluster: config.cluster.clone(),
@@ -379,7 +382,8 @@ impl World {
         let kept = self.kept.lock();
         for group in opened.raft().groups() {
             let Some(((vote, written), snapshot)) = kept.get(&(node, group.id())) else { continue };
-            let (status, (vote_now, _)) = (group.status(), group.durable());
+            let status = group.status();
+            let (vote_now, _) = group.durable();
             if vote_now.map(|vote| vote.0) < vote.map(|vote| vote.0) {
                 self.trace.violation("vote_regressed", format!("node {node} {} had voted {vote:?}, now {vote_now:?}", group.id()));
             }

@@ -81,7 +81,8 @@ pub struct Replayed {
 impl Replayed {
     /// A message was sent. `status` is 0 without a response, and `error` is empty if the message was accepted.
     pub fn sent(message: String, status: u16, error: String) -> Self {
-        let (status, error) = ((status > 0).then_some(status), (!error.is_empty()).then_some(error));
+        let status = (status > 0).then_some(status);
+        let error = (!error.is_empty()).then_some(error);
         Self { delivered: Some(error.is_none()), message: Some(message), status, error, after: None }
     }
 

@@ -67,7 +67,8 @@ impl QueueRecord {
         if let Some(person) = own.filter(|_| places.is_empty()) {
             audit.unchecked.push(format!("the place of {person}, who is not in the join list"));
         }
-        let (drawn, late) = (self.drawn(), self.undrawn());
+        let drawn = self.drawn();
+        let late = self.undrawn();
         if let Some(draw) = &self.draw.draw
             && draw.distinct != drawn.len() as u64
         {
@@ -87,7 +88,8 @@ impl QueueRecord {
     }
 
     fn check_list(&self, audit: &mut QueueAudit) {
-        let (list, closing) = (JoinList::new(&self.people), self.draw.closing);
+        let list = JoinList::new(&self.people);
+        let closing = self.draw.closing;
         if list.root(self.state.count) != Some(self.state.root) {
             audit.violations.push(format!("the join list does not have its published root, {}", self.state.root));
         }
@@ -108,7 +110,8 @@ impl QueueRecord {
     /// How an earlier state contradicts the record.
     fn state_error(&self, list: &JoinList<'_>, saved: &PublishedQueue) -> Option<String> {
         let PublishedQueue { is_closed, closes_at, count, early, threshold, as_of, .. } = *saved;
-        let (at, closing) = (Rfc3339(as_of), self.draw.closing);
+        let at = Rfc3339(as_of);
+        let closing = self.draw.closing;
         if list.root(count) != Some(saved.root) {
             return Some(format!("the join list does not begin with the {count} people that were published at {at}"));
         }
@@ -128,7 +131,9 @@ impl QueueRecord {
     }
 
     fn check_entries(&self, audit: &mut QueueAudit) {
-        let (order, mut previous, mut entered) = (self.order(), None, HashSet::new());
+        let order = self.order();
+        let mut previous = None;
+        let mut entered = HashSet::new();
         let mut last_of: HashMap<PersonId, &QueueEntry> = HashMap::new();
         for (place, entry) in self.entries.iter().enumerate() {
             let last = last_of.insert(entry.person, entry);

@@ -156,11 +156,14 @@ impl PriceChangeOut {
                 });
             }
             PriceCause::TierExhausted { tier, taken } | PriceCause::TierReopened { tier, taken } => {
-                (out.tier, out.taken) = (Some(*tier), Some(*taken));
+                out.tier = Some(*tier);
+                out.taken = Some(*taken);
             }
             PriceCause::Policy { policy, taken, reason, price } => {
-                (out.taken, out.corrected_price) = (Some(*taken), *price);
-                (out.policy, out.reason) = (Some(PricePolicyOut::new(policy)), Some(reason.clone()));
+                out.taken = Some(*taken);
+                out.corrected_price = *price;
+                out.policy = Some(PricePolicyOut::new(policy));
+                out.reason = Some(reason.clone());
             }
         }
         out

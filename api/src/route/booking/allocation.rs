@@ -56,7 +56,8 @@ async fn allocate(
         }
     };
     let name = check.line("/name", &body.name, ALLOCATION_CHARS_MAX);
-    let (seats, areas) = (body.seats.as_deref().unwrap_or_default(), body.areas.as_deref().unwrap_or_default());
+    let seats = body.seats.as_deref().unwrap_or_default();
+    let areas = body.areas.as_deref().unwrap_or_default();
     if (seats.is_empty() && areas.is_empty()) || seats.len() > BLOCK_SEATS_MAX {
         check.add_problem("/seats", "out_of_range", format!("must contain 1 to {BLOCK_SEATS_MAX} seats, unless areas is set"));
     }

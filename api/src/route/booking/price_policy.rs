@@ -101,7 +101,8 @@ async fn preview(
     let sales = sales(&mut check, &body);
     check.done()?;
     let found = app.backend.event(cx, Some(caller), event).await?;
-    let (terms, layout) = (&found.value.event.terms, app.price_lists.layout(&*app.backend, cx, found.value.event.plan).await?);
+    let terms = &found.value.event.terms;
+    let layout = app.price_lists.layout(&*app.backend, cx, found.value.event.plan).await?;
     let level = level(&body.level, layout.plan().levels.iter().map(|level| &level.name))?;
     let at = usize::from(level.0);
     let (current, price, capacity) = if found.value.sale.is_some() {
@@ -253,7 +254,8 @@ impl PricePolicyBody {
                 return Policy::Fixed;
             }
         };
-        let (tiers, demand) = (self.tiers.is_some(), self.has_demand());
+        let tiers = self.tiers.is_some();
+        let demand = self.has_demand();
         if tiers && policy.into_str() != "tiers" {
             check.add_problem(format!("{pointer}/tiers"), "conflict", "is allowed only for the type tiers");
         } else if demand && policy.into_str() != "demand" {

@@ -58,7 +58,8 @@ async fn history(
     Query(query): Query<HistoryQuery>,
     paging: Paging,
 ) -> JsonResult<ListOut<PriceChangeOut>> {
-    let (level, after) = (query.level.map(|level| LevelIndex(level.0)), paging.position(parse_cursor)?);
+    let level = query.level.map(|level| LevelIndex(level.0));
+    let after = paging.position(parse_cursor)?;
     let found = app.backend.price_history(cx, event, level, after, paging.limit).await?;
     let data = found.value.changes.iter().map(|(level, change)| PriceChangeOut::new(*level, change, found.value.currency)).collect();
     let next = found.value.next.map(|(level, version)| format!("price-{}-{version}", level.0));
@@ -139,7 +140,9 @@ impl<'a> PricesOut<'a> {
             next_step_at: level.next_step_at.map(Rfc3339),
             history_from: trail(&level.root),
         });
-        let (event, currency, decimals) = (Text(view.event), Text(CurrencyCode(view.currency)), decimals(view.currency));
+        let event = Text(view.event);
+        let currency = Text(CurrencyCode(view.currency));
+        let decimals = decimals(view.currency);
         Self { object: "prices", event, sale: Named(view.stage), currency, decimals, levels: levels.collect(), revision: None }
     }
 

@@ -288,7 +288,8 @@ struct Discounts {
 
 impl<'a> PromoOut<'a> {
     fn new(promo: &'a PromoView) -> Self {
-        let (terms, currency) = (&promo.terms, promo.currency);
+        let terms = &promo.terms;
+        let currency = promo.currency;
         let amount = |amount: u64| money(amount, currency);
         let (percent_bps, fixed) = match terms.discount {
             Discount::None => (None, None),

@@ -179,7 +179,8 @@ impl EventBody {
         terms::apply(&self, &mut check, &mut event, app.config.hold_ttl_min_s);
         self.check_sale_times(&mut check, &event, app.now());
         if self.copy_of.is_some() && self.pricing.is_none() {
-            let (from, until) = (event.terms.opens_at.unwrap_or(app.now()), event.starts_at);
+            let from = event.terms.opens_at.unwrap_or(app.now());
+            let until = event.starts_at;
             event.terms.pricing.iter_mut().for_each(|policy| policy.fit_curve(from, until));
         }
         let performers = self.performers.as_deref().map(|texts| distinct(&mut check, "/performers", texts, PERFORMERS_MAX, performer));
@@ -278,7 +279,8 @@ impl EventBody {
         if !has_start(check) || ["/sales_end_at", "/on_sale_at"].iter().any(|pointer| check.has_problem(pointer)) {
             return;
         }
-        let (end, has_moved) = (event.sales_end(), self.starts_at.is_some() || self.starts_local.is_some());
+        let end = event.sales_end();
+        let has_moved = self.starts_at.is_some() || self.starts_local.is_some();
         let must_sell = event.status != EventStatus::Cancelled && has_moved && event.starts_at > now;
         if must_sell && end <= now {
             check.add_problem("/sales_end_at", "in_the_past", "the sale would end in the past");

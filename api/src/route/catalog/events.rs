@@ -276,7 +276,8 @@ impl<'a> EventOut<'a> {
     /// An event. `expand` selects the references that are included as whole objects.
     pub fn new(view: &'a EventView, expand: Expand) -> Self {
         let event = &view.event;
-        let (currency, palette) = (event.terms.currency, palette::of(event));
+        let currency = event.terms.currency;
+        let palette = palette::of(event);
         let performers = if expand.performers && view.performers.len() == event.performers.len() {
             view.performers.iter().map(|performer| Ref::Whole(PerformerOut::new(performer))).collect()
         } else {

@@ -65,7 +65,8 @@ async fn import(
     RawBody(bytes): RawBody,
     json: HttpResult<Json<ImportBody>>,
 ) -> JsonResult<ImportOut<'static>> {
-    let (publish, options) = (query.publish == Some(true), query.options()?);
+    let publish = query.publish == Some(true);
+    let options = query.options()?;
     file::check_charset(&headers)?;
     let is_csv = headers.get(header::CONTENT_TYPE).is_some_and(|kind| kind.as_bytes().to_ascii_lowercase().starts_with(b"text/"));
     let mut body = match json {
@@ -76,7 +77,8 @@ async fn import(
         return Err(HttpProblem::field("/events", "out_of_range", format!("must contain 1 to {EVENTS_MAX} events")));
     }
     let keys: Vec<String> = body.events.iter().map(|event| event.key.trim().to_owned()).collect();
-    let (mut items, mut wrong) = (Vec::new(), Vec::new());
+    let mut items = Vec::new();
+    let mut wrong = Vec::new();
     for (number, event) in std::mem::take(&mut body.events).into_iter().enumerate() {
         let repeated = keys[..number].contains(&keys[number]);
         match item(event, repeated, app.now()) {
@@ -114,10 +116,12 @@ fn item(body: ImportEventBody, repeated: bool, now: Timestamp) -> Result<ImportI
         let genre = check.optional_line(&format!("/performers/{at}/genre"), genre, LABEL_CHARS_MAX);
         named.push(ImportPerformer { name, genre: Some(genre) });
     }
-    let (key, name) = (check.line("/key", &body.key, KEY_CHARS_MAX), check.line("/name", &body.name, NAME_CHARS_MAX));
+    let key = check.line("/key", &body.key, KEY_CHARS_MAX);
+    let name = check.line("/name", &body.name, NAME_CHARS_MAX);
     let description = check.lines("/description", body.description.as_deref().unwrap_or_default(), DESCRIPTION_CHARS_MAX);
     let category = check.optional_line("/category", body.category.as_deref().unwrap_or_default(), LABEL_CHARS_MAX);
-    let (place, starts_at) = (place(&mut check, &body.venue), check.future("/starts_at", &body.starts_at, now));
+    let place = place(&mut check, &body.venue);
+    let starts_at = check.future("/starts_at", &body.starts_at, now);
     let duration = body.ends_at.as_deref().map(|text| duration(&mut check, starts_at, text));
     check.found()?;
     Ok(ImportItem {

@@ -89,8 +89,10 @@ fn layout_bytes(hash: PlanHash, plan: &Plan, form: Form) -> Vec<u8> {
                 .iter()
                 .map(|row| {
                     let seats = row.seats.iter().map(|seat| {
-                        let (name, level) = (&seat.name, seat.level.0);
-                        let (x, y) = (i64::from(seat.at.x) - i64::from(origin.x), i64::from(seat.at.y) - i64::from(origin.y));
+                        let name = &seat.name;
+                        let level = seat.level.0;
+                        let x = i64::from(seat.at.x) - i64::from(origin.x);
+                        let y = i64::from(seat.at.y) - i64::from(origin.y);
                         if form == Form::Compact {
                             origin = seat.at;
                         }

@@ -9,7 +9,8 @@ use crate::backend::{EventView, SaleStage};
 
 /// The JSON-LD document of an event. `base` is the public address of the site, without a trailing slash.
 pub fn document(view: &EventView, base: &str) -> Value {
-    let (event, venue) = (&view.event, &view.venue);
+    let event = &view.event;
+    let venue = &view.venue;
     // The page for people. The `@id` is the URL of the data.
     let path = format!("{base}/e/{}", event.id);
     let performers: Vec<Value> =
@@ -91,7 +92,8 @@ fn status(view: &EventView) -> &'static str {
 }
 
 fn offers(view: &EventView, path: &str) -> Value {
-    let (terms, prices) = (&view.event.terms, present_prices(view));
+    let terms = &view.event.terms;
+    let prices = present_prices(view);
     let code = terms.currency.code();
     let amount = |amount: u64| Decimal(Money { amount, currency: terms.currency }).to_string();
     let mut offers = json!({"@type": "AggregateOffer", "priceCurrency": code, "url": path});

@@ -147,7 +147,8 @@ async fn put_layout(
 ) -> JsonResult<StoredLayoutOut<'static>> {
     let Imported { plan, warnings } = query.read(body).await?;
     let hash = app.backend.store_plan(cx, &plan).await?;
-    let (levels, warnings) = (plan.levels.iter().map(|level| level.name.as_str()).collect(), WarningOut::list(&warnings));
+    let levels = plan.levels.iter().map(|level| level.name.as_str()).collect();
+    let warnings = WarningOut::list(&warnings);
     let out = StoredLayoutOut { object: "layout", id: Text(hash), capacity: plan.capacity(), levels, warnings };
     Ok(JsonResponse::new(out).created(format!("/layout/{hash}")))
 }

@@ -94,7 +94,8 @@ async fn follow(
     headers: HeaderMap,
     Query(query): Query<ChangeQuery>,
 ) -> HttpResult {
-    let (filter, limit) = (query.filter()?, extract::limit(query.limit.as_deref(), LIMIT_DEFAULT, CHANGES_MAX)?);
+    let filter = query.filter()?;
+    let limit = extract::limit(query.limit.as_deref(), LIMIT_DEFAULT, CHANGES_MAX)?;
     let text = |name| headers.get(name).and_then(|value: &HeaderValue| value.to_str().ok());
     let form = if text("accept").is_some_and(|accept| accept.contains("text/event-stream")) { Form::Events } else { Form::Lines };
     // A browser sends `Last-Event-ID` when it reconnects, so that takes precedence.
@@ -111,8 +112,10 @@ async fn follow(
         response.headers_mut().extend(crate::http::headers::next_link(&uri, "after", &joined(&page.next)).map(|link| (header::LINK, link)));
         return Ok(response);
     }
-    let (permit, drained) = (app.limits.socket(from)?, app.hub.drained());
-    let (until, after) = (Instant::now() + STREAM_DURATION_MAX, After::Places(page.next.clone()));
+    let permit = app.limits.socket(from)?;
+    let drained = app.hub.drained();
+    let until = Instant::now() + STREAM_DURATION_MAX;
+    let after = After::Places(page.next.clone());
     let reader = Reader { app, caller, headers, filter, limit, form, after, page: Some(page), news, until, drained, _permit: permit };
     Ok(with_media_type(form.media(), Body::from_stream(stream::unfold(reader, Reader::next))))
 }

@@ -164,7 +164,8 @@ fn not_paid(failure: Failure, price_list: Option<&PriceList>) -> HttpProblem {
 }
 
 async fn provider(State(app): State<App>) -> JsonResponse<ProviderOut> {
-    let (name, publishable_key) = (Named(app.config.provider), app.config.publishable_key.clone());
+    let name = Named(app.config.provider);
+    let publishable_key = app.config.publishable_key.clone();
     JsonResponse::new(ProviderOut { object: "payment_provider", name, publishable_key })
 }
 

@@ -74,7 +74,8 @@ async fn list(
     headers: HeaderMap,
 ) -> HttpResult {
     let invalid = |_| HttpProblem::field("?state", "invalid", format!("must be one of {}", OrderState::VARIANTS.join(", ")));
-    let (text, state) = (search_text(query.q)?, query.state.map(|name| name.parse().map_err(invalid)).transpose()?);
+    let text = search_text(query.q)?;
+    let state = query.state.map(|name| name.parse().map_err(invalid)).transpose()?;
     if export::is_wanted(&headers) {
         let found = app.backend.find_orders(cx, caller, event, RecordQuery { text, state, after: None, limit: usize::MAX }).await?;
         app.backend.record_export(cx, caller, event, &format!("{} orders as CSV", found.value.ids.len())).await?;
@@ -149,7 +150,8 @@ struct EventOrderOut<'a> {
 
 impl<'a> EventOrderOut<'a> {
     fn new(found: &Found<OrderId>, order: &'a Order, people: &'a People) -> Self {
-        let (currency, has_receipt) = (found.sale.terms().currency, order.receipt.serial > 0);
+        let currency = found.sale.terms().currency;
+        let has_receipt = order.receipt.serial > 0;
         Self {
             object: "order",
             id: Text(order.id),
@@ -201,8 +203,10 @@ static ORDERS: Table<OrderId> = Table {
 };
 
 fn row(found: &Found<OrderId>, id: OrderId, people: &People, cells: &Cells) -> Option<Row> {
-    let (event, order) = (&found.event.event, found.sale.order_ref(id)?);
-    let (buyer, takings) = (PersonOut::new(order.user, people), order.takings());
+    let event = &found.event.event;
+    let order = found.sale.order_ref(id)?;
+    let buyer = PersonOut::new(order.user, people);
+    let takings = order.takings();
     let (receipt, time) =
         if order.receipt.serial > 0 { (order.receipt.to_string(), cells.time(order.confirmed_at)) } else { Default::default() };
     Some(vec![

@@ -112,7 +112,8 @@ async fn refund_order(
         check.add_problem("/amount", "out_of_range", "must be at least 1 minor unit");
     }
     let reason = check.optional_line("/reason", body.reason.as_deref().unwrap_or_default(), REASON_CHARS_MAX);
-    let (block, paid_elsewhere) = (body.block.unwrap_or_default(), body.paid_elsewhere.unwrap_or_default());
+    let block = body.block.unwrap_or_default();
+    let paid_elsewhere = body.paid_elsewhere.unwrap_or_default();
     if paid_elsewhere && (block || body.amount.is_some() || !named.is_empty()) {
         check.add_problem("/paid_elsewhere", "conflict", "cannot be combined with tickets, amount or block");
     }

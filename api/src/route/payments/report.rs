@@ -36,7 +36,8 @@ async fn show(
 ) -> JsonResult<SalesReportOut<'static>> {
     let read = app.backend.report(cx, caller, event).await?;
     let (view, report) = &read.value;
-    let (terms, layout) = (&view.event.terms, app.price_lists.layout(&*app.backend, cx, view.event.plan).await?);
+    let terms = &view.event.terms;
+    let layout = app.price_lists.layout(&*app.backend, cx, view.event.plan).await?;
     let people = app.backend.people(cx, report.by_seller.keys().map(|till| till.seller).collect()).await?;
     let by_seller = report.by_seller.iter().map(|(&Till { day, seller, tender }, &takings)| SellerLine {
         day: day.to_string(),

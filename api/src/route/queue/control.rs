@@ -189,7 +189,8 @@ fn terms(body: &QueueBody, now: Timestamp) -> HttpResult<QueueTerms> {
     }
     check.range("/active_max", body.active_max.into(), 1, u32::MAX.into());
     check.range("/rate_max", body.rate_max.into(), 1, u32::MAX.into());
-    let (session_s, spread_s) = (body.session_s.unwrap_or(SESSION_S), body.spread_s.unwrap_or(SPREAD_S));
+    let session_s = body.session_s.unwrap_or(SESSION_S);
+    let spread_s = body.spread_s.unwrap_or(SPREAD_S);
     let (shortest, longest) = QUEUE_SESSION_RANGE.into_inner();
     check.range("/session_s", session_s, shortest.0 / 1000, longest.0 / 1000);
     check.range("/spread_s", spread_s, 0, QUEUE_SPREAD_MAX.0 / 1000);
@@ -198,8 +199,11 @@ fn terms(body: &QueueBody, now: Timestamp) -> HttpResult<QueueTerms> {
         check.add_problem("/beacon", "invalid", "must be \"drand quicknet\", the only beacon whose values everyone can check");
     }
     check.done()?;
-    let (session, spread) = (Millis::from_secs(session_s), Millis::from_secs(spread_s));
-    let (active_max, rate_max, identities) = (body.active_max, body.rate_max, identities.into_iter().collect());
+    let session = Millis::from_secs(session_s);
+    let spread = Millis::from_secs(spread_s);
+    let active_max = body.active_max;
+    let rate_max = body.rate_max;
+    let identities = identities.into_iter().collect();
     let terms = QueueTerms { closes_at, identities, opened_before, active_max, rate_max, session, spread, beacon };
     terms.invalid_field().map_or(Ok(terms), |InvalidField { pointer, detail }| Err(HttpProblem::field(pointer, "conflict", detail)))
 }

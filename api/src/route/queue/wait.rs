@@ -128,7 +128,8 @@ impl Page {
         let lines = source.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with("//"));
         let text = lines.collect::<Vec<_>>().join("\n");
         let hash = |from, to| BASE64.encode(sha256(&[between(&text, from, to).as_bytes()]).0);
-        let (script, style) = (hash("<script type=\"module\">", "</script>"), hash("<style>", "</style>"));
+        let script = hash("<script type=\"module\">", "</script>");
+        let style = hash("<style>", "</style>");
         let policy = format!(
             "default-src 'none'; script-src 'sha256-{script}'; style-src 'sha256-{style}'; img-src data:; connect-src 'self'; \
              base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
@@ -268,7 +269,9 @@ fn set_cookie(app: &AppState, response: &mut Response, event: EventId, place: Co
 fn place_in(app: &AppState, event: EventId, text: &str) -> Option<CookiePlace> {
     let mut parts = text.split('.');
     let pass = app.passes.read(event, parts.next()?)?;
-    let (number, incarnation) = (number(parts.next()?)?, number(parts.next()?)?);
+    let mut next_number = || number(parts.next()?);
+    let number = next_number()?;
+    let incarnation = next_number()?;
     Some(CookiePlace { pass, person: pass.person()?, number, incarnation, is_bypass: parts.next() == Some("0") })
 }
 
@@ -348,7 +351,8 @@ fn status_text(queue: &QueueView, position: Option<u64>) -> PlainPage {
         return (text.into(), Some(u64::MAX));
     };
     let drawn = if queue.distinct == 0 { queue.early } else { queue.distinct };
-    let (before, below) = (people_before(position, drawn), people_before(queue.threshold, drawn));
+    let before = people_before(position, drawn);
+    let below = people_before(queue.threshold, drawn);
     let ahead = before.saturating_sub(below);
     // Usually, three seats are enough for two people whose turn comes.
     let last = rounded(below.saturating_add(u64::from(queue.free) * 2 / 3));

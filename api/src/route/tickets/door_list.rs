@@ -51,7 +51,8 @@ async fn list(
     let invalid = |_| HttpProblem::field("?cursor", "bad_cursor", "use the next_cursor of the previous page, unchanged");
     let after = query.cursor.map(|text| TicketId::parse(&text).map_err(invalid)).transpose()?;
     let read = app.backend.door_list(cx, caller, event, after, PAGE).await?;
-    let (sale, tickets) = (&*read.value.sale, StaffTicket::all(&read.value));
+    let sale = &*read.value.sale;
+    let tickets = StaffTicket::all(&read.value);
     let people = app.backend.people(cx, tickets.iter().map(|ticket| ticket.record.user).collect()).await?;
     let data = tickets.iter().map(|StaffTicket { record, state, last_scan }| DoorTicketOut {
         id: Text(record.id),

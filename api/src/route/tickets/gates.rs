@@ -115,7 +115,8 @@ async fn create_token(
     let gate = check.line("/name", &name, GATE_CHARS_MAX);
     check.done()?;
     let done = app.backend.add_scanner(write, event, gate.clone()).await?;
-    let ((user, doors_close), now) = (done.value, app.now());
+    let (user, doors_close) = done.value;
+    let now = app.now();
     let ttl = Duration::from_millis(doors_close.plus(UPLOAD_TIME).since(now).0).min(TTL_MAX);
     let token =
         app.tokens.issue_for_scans(user, ttl, now.0).map_err(|_| HttpProblem::new(Code::Internal, "The token could not be signed."))?;

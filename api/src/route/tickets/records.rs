@@ -163,7 +163,8 @@ impl<'a> LastScanOut<'a> {
 
 impl<'a> EventTicketOut<'a> {
     fn new(sale: &'a EventSale, ticket: &'a StaffTicket, people: &'a People) -> Self {
-        let (record, PersonOut { name, email, .. }) = (&ticket.record, PersonOut::new(ticket.record.user, people));
+        let record = &ticket.record;
+        let PersonOut { name, email, .. } = PersonOut::new(ticket.record.user, people);
         Self {
             object: "ticket",
             id: Text(record.id),

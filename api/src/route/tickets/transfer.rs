@@ -124,7 +124,8 @@ struct TransferOut<'a> {
 
 impl<'a> TransferOut<'a> {
     fn new(transfer: &'a Transfer, revision: Revision) -> Self {
-        let (ticket, expires_at) = (Text(transfer.ticket), Rfc3339(transfer.until));
+        let ticket = Text(transfer.ticket);
+        let expires_at = Rfc3339(transfer.until);
         Self { object: "transfer", ticket, state: "pending", to: &transfer.to, expires_at, revision: Text(revision) }
     }
 }

@@ -95,7 +95,8 @@ async fn a_revoked_token_gives_no_rights_where_no_account_is_required() {
     let app = TestApp::new();
     {
         let mut inner = app.fake.inner.lock();
-        (inner.standing, inner.draft) = (Some(TokenStatus::Over), true);
+        inner.standing = Some(TokenStatus::Over);
+        inner.draft = true;
     }
     let all = app.user("DELETE", "/session?all=true", "").await;
     assert_eq!((all.status.as_u16(), all.code()), (401, "unauthenticated"));

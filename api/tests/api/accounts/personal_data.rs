@@ -44,7 +44,8 @@ async fn an_erasure_needs_the_password_and_clears_the_cookies() {
 
 #[tokio::test]
 async fn api_keys_have_no_access_to_personal_data() {
-    let (app, key) = (TestApp::new(), format!("authorization: Bearer {KEY}"));
+    let app = TestApp::new();
+    let key = format!("authorization: Bearer {KEY}");
     for (method, path) in [("PATCH", "/user"), ("DELETE", "/user"), ("GET", "/user/export")] {
         assert_eq!(app.send(method, path, &[&key], "").await.code(), "forbidden", "{method} {path}");
     }

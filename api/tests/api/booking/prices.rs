@@ -40,7 +40,8 @@ async fn a_coordinator_changes_a_policy_within_its_bounds() {
     let app = TestApp::new();
     let path = format!("/event/{}/price", event_id());
     let change = |body: serde_json::Value| {
-        let (app, path) = (&app, &path);
+        let app = &app;
+        let path = &path;
         async move { app.as_role(Role::Coordinator, "PATCH", path, &body.to_string()).await }
     };
     let tiers = json!({"type": "tiers", "tiers": [{"places": 10, "price": 11_000}, {"price": 14_000}]});

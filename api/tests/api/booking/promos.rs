@@ -115,7 +115,8 @@ async fn guessing_codes_is_slow() {
     }
     // A new guest for each guess makes no difference.
     for number in 0..5 {
-        let (token, key) = (format!("authorization: Bearer {}", app.token(Role::Guest, number)), format!("idempotency-key: {number}"));
+        let token = format!("authorization: Bearer {}", app.token(Role::Guest, number));
+        let key = format!("idempotency-key: {number}");
         let body = json!({"seats": [2], "promo": format!("GUESS-{number}")}).to_string();
         let reply = app.send("POST", &path("/hold"), &[&token, &key], &body).await;
         assert_eq!(reply.status.as_u16(), if number < 3 { 422 } else { 429 });

@@ -202,7 +202,8 @@ impl Orders for Fake {
     async fn sale_status(&self, cx: Context, _: Caller, event: EventId) -> BackendResult<Read<SaleStatus>> {
         self.enter("sale_status")?;
         self.known(event)?;
-        let (state, refunds) = (Named(SaleStage::Cancelled), Some(RefundCounts { orders: 3, done: 1, pending: 1, failed: 1 }));
+        let state = Named(SaleStage::Cancelled);
+        let refunds = Some(RefundCounts { orders: 3, done: 1, pending: 1, failed: 1 });
         self.read(
             cx,
             SaleStatus {

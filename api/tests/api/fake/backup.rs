@@ -15,7 +15,9 @@ pub fn backup_id() -> BackupId {
 }
 
 fn ended(failure: &str) -> BackupView {
-    let (started_at, ended_at, until) = (Timestamp(1_000_000), Timestamp(3_000_000), Timestamp(2_000_000));
+    let started_at = Timestamp(1_000_000);
+    let ended_at = Timestamp(3_000_000);
+    let until = Timestamp(2_000_000);
     BackupView::ended(BackupNote { backup: BackupId(76), started_at, ended_at, node: 2, bytes: 12_345, until, failure: failure.into() })
 }
 

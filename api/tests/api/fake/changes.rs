@@ -14,7 +14,8 @@ pub fn webhook_id() -> WebhookId {
 
 /// All changes, ordered by group.
 fn all() -> Vec<ChangeView> {
-    let (event, user) = (event_id(), UserId::new(5, Slot::new(1), 7));
+    let event = event_id();
+    let user = UserId::new(5, Slot::new(1), 7);
     let order = OrderId::for_tickets(1_790_000_000_000, Slot::new(9), 1 << 20);
     let changes = [
         (0, 5, 0, Change::CatalogEvent { event, what: EventChange::Published }),

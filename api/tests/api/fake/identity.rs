@@ -70,7 +70,8 @@ impl Identity for Fake {
     async fn sessions(&self, cx: Context, _: UserId) -> BackendResult<Read<Vec<SessionView>>> {
         self.enter("sessions")?;
         let [created_at, last_used_at, expires_at] = [Timestamp(0), Timestamp(1_000_000), EXPIRES].map(Rfc3339);
-        let (address, user_agent) = ("192.0.2.1".into(), "Browser".into());
+        let address = "192.0.2.1".into();
+        let user_agent = "Browser".into();
         let current = cx.grant.and_then(|grant| grant.session) == Some(SESSION);
         self.read(cx, vec![SessionView { id: Text(SESSION), created_at, last_used_at, expires_at, address, user_agent, current }])
     }

@@ -24,7 +24,8 @@ impl Fake {
             spread: Millis::from_secs(30),
             beacon: None,
         });
-        let (at, commitment) = (Timestamp(0), sha256(&[&[7; 32]]));
+        let at = Timestamp(0);
+        let commitment = sha256(&[&[7; 32]]);
         let closes = vec![CloseTime { at, joined: 0, closes_at: terms.closes_at, commitment, cause: CloseCause::Created }];
         DrawView { terms, commitment, closes, closing: None, draw: None, seed: None, is_removed: false }
     }

@@ -59,7 +59,8 @@ impl Gates for Fake {
             former: vec![],
             undone: 0,
         }];
-        let (conflicts, next) = (vec![(from, conflict)], Some(from + 1));
+        let conflicts = vec![(from, conflict)];
+        let next = Some(from + 1);
         self.read(cx, ScanReport { issued: 5, admitted: 3, inside: 2, gates, conflict_count: 9, conflicts, next })
     }
 

@@ -125,7 +125,8 @@ async fn an_overloaded_node_refuses_at_once() {
 
 #[tokio::test]
 async fn holds_are_shed_before_they_are_read_unless_they_have_a_pass() {
-    let (app, path) = (TestApp::new(), format!("/event/{}/hold", event_id()));
+    let app = TestApp::new();
+    let path = format!("/event/{}/hold", event_id());
     app.fake.inner.lock().is_overloaded = true;
     let reply = app.user("POST", &path, "not JSON").await;
     assert_eq!((reply.status.as_u16(), reply.code(), reply.header("retry-after")), (503, "overloaded", "1"));

@@ -5,7 +5,8 @@ use crate::harness::TestApp;
 #[tokio::test]
 async fn head_is_like_get_without_the_body() {
     let app = TestApp::new();
-    let (whole, head) = (app.get("/healthz").await, app.send("HEAD", "/healthz", &[], "").await);
+    let whole = app.get("/healthz").await;
+    let head = app.send("HEAD", "/healthz", &[], "").await;
     assert_eq!((head.status.as_u16(), head.text.as_str()), (200, ""));
     assert_eq!(head.header("content-length"), whole.text.len().to_string());
     assert_eq!(app.send("HEAD", "/nowhere", &[], "").await.status.as_u16(), 404);

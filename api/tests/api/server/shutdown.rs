@@ -80,7 +80,8 @@ async fn the_server_waits_for_a_socket_that_opens_during_the_shutdown() {
 
 #[tokio::test]
 async fn the_server_does_not_wait_for_a_proxy_that_has_sent_nothing() {
-    let (proxies, long) = (vec![Network::parse("127.0.0.1").unwrap()], SOON * 2);
+    let proxies = vec![Network::parse("127.0.0.1").unwrap()];
+    let long = SOON * 2;
     let config = ApiConfig { proxies, proxy_protocol: true, drain_timeout: long, handshake_timeout: long, ..config() };
     let mut server = Server::start(config).await;
     let _silent = TcpStream::connect(server.address).await.unwrap();

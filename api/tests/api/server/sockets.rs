@@ -366,7 +366,8 @@ async fn a_connection_survives_a_refusal_or_announces_its_end() {
     // Refused by its head, while most of the body is still on its way. The next request on the connection is served.
     let mut stream = TcpStream::connect(server.address).await.unwrap();
     let body = "x".repeat(1_000_000);
-    let (path, length) = (format!("/event/{}/hold", event_id()), body.len());
+    let path = format!("/event/{}/hold", event_id());
+    let length = body.len();
     stream.write_all(format!("POST {path} HTTP/1.1\r\nhost: x\r\ncontent-length: {length}\r\n\r\n").as_bytes()).await.unwrap();
     stream.write_all(body.as_bytes()).await.unwrap();
     let refused = read_until(&mut stream, "instance").await;
@@ -439,7 +440,8 @@ async fn a_trusted_proxy_may_have_more_connections_than_a_client() {
 #[cfg(target_os = "linux")]
 async fn a_client_that_stops_reading_is_disconnected() {
     let mut quick = config();
-    (quick.connections_max, quick.stalled_timeout) = (1, Duration::from_millis(500));
+    quick.connections_max = 1;
+    quick.stalled_timeout = Duration::from_millis(500);
     let server = Server::start(quick).await;
     let mut stalled = TcpStream::connect(server.address).await.unwrap();
     let request = format!("GET /event/{}/seat HTTP/1.1\r\nhost: x\r\n\r\n", event_id()).repeat(100);

@@ -123,7 +123,8 @@ pub fn admission(list: &JoinList<'_>, draw: &Draw, entries: &[Entry], visits: &[
     let mut check = Check::new("admission", "everyone who entered was in the join list, with a position below the threshold");
     let positions = draw.positions();
     let tried: BTreeMap<PersonId, &Visit> = visits.iter().map(|visit| (list.people.id(visit.person), visit)).collect();
-    let (mut entered, mut used) = (BTreeSet::new(), BTreeSet::new());
+    let mut entered = BTreeSet::new();
+    let mut used = BTreeSet::new();
     for Entry { person, number, threshold, is_bypass, is_moved } in entries {
         let position = draw.position(positions.as_ref(), *number, || *person);
         check.expect(position < *threshold, || format!("{person} entered at position {position:016x}, the threshold was {threshold:016x}"));
@@ -132,7 +133,8 @@ pub fn admission(list: &JoinList<'_>, draw: &Draw, entries: &[Entry], visits: &[
         check.expect(tried.contains_key(person), || format!("{person} is recorded, but never tried to enter"));
         // Only touts join again or move their sessions.
         let may_return = tried.get(person).is_some_and(|visit| is_tout(visit.person));
-        let (is_first, is_new_place) = (entered.insert(*person), used.insert(*number));
+        let is_first = entered.insert(*person);
+        let is_new_place = used.insert(*number);
         check.expect(is_first || (may_return && (is_new_place || *is_moved)), || format!("{person} entered twice"));
     }
     for visit in visits.iter().filter(|visit| visit.ended.is_some()) {
@@ -145,11 +147,13 @@ pub fn admission(list: &JoinList<'_>, draw: &Draw, entries: &[Entry], visits: &[
 pub fn threshold(people: &People, entries: &[Entry], visits: &[Visit], seen: &[ObservedThreshold]) -> Check {
     let mut check = Check::new("threshold", "the threshold never fell");
     for pair in entries.windows(2) {
-        let (one, next) = (pair[0].threshold, pair[1].threshold);
+        let one = pair[0].threshold;
+        let next = pair[1].threshold;
         check.expect(one <= next, || format!("{} entered at {one:016x}, and {} later at {next:016x}", pair[0].person, pair[1].person));
     }
     for pair in seen.windows(2) {
-        let (one, next) = (pair[0].threshold, pair[1].threshold);
+        let one = pair[0].threshold;
+        let next = pair[1].threshold;
         check.expect(one <= next, || format!("it was {one:016x}, and at {:?} it was {next:016x}", pair[1].begun));
     }
     // The first entry of each person.
@@ -161,7 +165,9 @@ pub fn threshold(people: &People, entries: &[Entry], visits: &[Visit], seen: &[O
         let fits = before.is_none_or(|seen| seen.threshold <= threshold) && after.is_none_or(|seen| threshold <= seen.threshold);
         check.expect(fits, || {
             let shown = |seen: Option<&ObservedThreshold>| seen.map_or_else(|| "unknown".into(), |seen| format!("{:016x}", seen.threshold));
-            let (person, before, after) = (visit.person, shown(before), shown(after));
+            let person = visit.person;
+            let before = shown(before);
+            let after = shown(after);
             format!("person {person} is recorded at {threshold:016x}, but it was {before} before and {after} after")
         });
     }

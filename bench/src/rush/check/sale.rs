@@ -32,7 +32,8 @@ pub fn seats(purchases: &[Purchase], tickets: &[Ticket], maps: &[(String, BTreeS
         let other = owners.insert(*seat, *order);
         check.expect(other.is_none(), || format!("seat {seat} has tickets of {order} and another order"));
     }
-    let (mut orders, mut unsure) = (BTreeSet::<OrderId>::new(), BTreeSet::<u32>::new());
+    let mut orders = BTreeSet::<OrderId>::new();
+    let mut unsure = BTreeSet::<u32>::new();
     for Purchase { order, seats } in purchases {
         let Some(order) = order else {
             unsure.extend(seats);
@@ -48,7 +49,8 @@ pub fn seats(purchases: &[Purchase], tickets: &[Ticket], maps: &[(String, BTreeS
     }
     let sold: BTreeSet<u32> = owners.keys().copied().collect();
     for (node, shown) in maps {
-        let (missing, phantom) = (sold.difference(shown).count(), shown.difference(&sold).count());
+        let missing = sold.difference(shown).count();
+        let phantom = shown.difference(&sold).count();
         check.expect(missing + phantom == 0, || format!("{node} shows {missing} seats with tickets as free, and {phantom} others as sold"));
     }
     check
@@ -62,7 +64,8 @@ pub fn payments(paid: &BTreeMap<OrderId, u64>, tickets: &[Ticket], price: u64) -
         *due.entry(ticket.order).or_default() += price;
     }
     for order in paid.keys().chain(due.keys().filter(|order| !paid.contains_key(*order))) {
-        let (paid, due) = (paid.get(order).copied().unwrap_or(0), due.get(order).copied().unwrap_or(0));
+        let paid = paid.get(order).copied().unwrap_or(0);
+        let due = due.get(order).copied().unwrap_or(0);
         check.expect(paid == due, || format!("{order}: {paid} was paid for tickets of {due}"));
     }
     check

@@ -120,10 +120,12 @@ fn entered(people: &People, draw: &Draw) -> (Vec<Entry>, Vec<Visit>, Vec<Observe
 fn people_who_should_not_have_entered_are_found() {
     let people = people();
     let ids = ids(&people);
-    let (draw, list) = (draw(&ids), list_of(&people, &ids));
+    let draw = draw(&ids);
+    let list = list_of(&people, &ids);
     let (entries, visits, _) = entered(&people, &draw);
     let broken = |change: &dyn Fn(&mut Vec<Entry>, &mut Vec<Visit>)| {
-        let (mut entries, mut visits) = (entries.clone(), visits.clone());
+        let mut entries = entries.clone();
+        let mut visits = visits.clone();
         change(&mut entries, &mut visits);
         admission(&list, &draw, &entries, &visits).violated
     };
@@ -141,7 +143,8 @@ fn people_who_should_not_have_entered_are_found() {
 fn a_tout_enters_again_only_with_a_new_place_or_a_moved_session() {
     let people = people();
     let ids = [ids(&people), vec![people.id(1)]].concat();
-    let (draw, list) = (draw(&ids), list_of(&people, &ids));
+    let draw = draw(&ids);
+    let list = list_of(&people, &ids);
     let visits = [Visit { person: 1, begun: second(1), ended: Some(second(2)) }];
     let entry = |number, is_moved| Entry { person: people.id(1), number, threshold: u64::MAX, is_bypass: false, is_moved };
     let violated = |next| admission(&list, &draw, &[entry(1, false), next], &visits).violated;

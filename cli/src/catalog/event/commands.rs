@@ -251,7 +251,8 @@ pub(super) async fn watch(args: WatchArgs) -> anyhow::Result<ExitCode> {
 
 /// A message of a live seat map as text.
 fn line(message: &Value) -> String {
-    let (kind, rev) = (cell(&message["type"]), cell(&message["rev"]));
+    let kind = cell(&message["type"]);
+    let rev = cell(&message["rev"]);
     match kind.as_str() {
         "snapshot" => format!("{rev}  snapshot of {} seats", cell(&message["seats"])),
         "delta" => {

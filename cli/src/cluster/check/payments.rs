@@ -173,7 +173,8 @@ impl Comparison {
             for (total, amounts) in self.totals.entry(one.currency).or_default().iter_mut().zip([one.ledger, one.provider]) {
                 combine(total, amounts, u64::saturating_sub);
             }
-            (self.payments, self.changed) = (self.payments - 1, self.changed + 1);
+            self.payments -= 1;
+            self.changed += 1;
         }
         self
     }

@@ -158,7 +158,9 @@ impl Production {
     /// The last top-level setting, and the sections. `at` is the directory of the files on a node.
     pub fn sections(&self, at: &Path) -> String {
         let file = |is_active: bool, name: &str, file: &str| line(is_active, name, &quoted(at.join(file).display()));
-        let (pays, has_bucket, has_tls) = (self.payment.is_some(), self.backup_bucket.is_some(), self.https_key_file.is_some());
+        let pays = self.payment.is_some();
+        let has_bucket = self.backup_bucket.is_some();
+        let has_tls = self.https_key_file.is_some();
         let comment = |is_active: bool| if is_active { "" } else { "# " };
         [
             "# Where buyers reach the shop. https:// needs limits.proxies or [tls.clients].".to_owned(),

@@ -32,7 +32,8 @@ impl View {
             INTERRUPT => return true,
             b'\r' | b'\n' if self.types => self.types = false,
             ESCAPE => {
-                (self.types, self.explains) = (false, false);
+                self.types = false;
+                self.explains = false;
                 self.filter.clear();
             }
             BACKSPACE if self.types => drop(self.filter.pop()),
@@ -40,7 +41,10 @@ impl View {
             _ if self.types => {}
             b'q' => return true,
             b'?' => self.explains = !self.explains,
-            b'/' => (self.types, self.filter) = (true, String::new()),
+            b'/' => {
+                self.types = true;
+                self.filter = String::new();
+            }
             _ => {}
         }
         false

@@ -67,7 +67,8 @@ fn was_all_back(intent: &Intent) -> bool {
 
 /// Each refund that the cluster made at the provider was asked for, and is paid once.
 fn check_requests(case: &Case<'_>, acknowledged: &[&Op]) -> Vec<Finding> {
-    let (mut found, mut paid) = (Vec::new(), BTreeSet::new());
+    let mut found = Vec::new();
+    let mut paid = BTreeSet::new();
     for (id, refund) in case.refunds().filter_map(|refund| Some((refund.refund.as_deref()?, refund))) {
         if !acknowledged.iter().any(|op| op.got["refund"] == id) {
             found.push(("refund_without_request", format!("no client was told of {id}, which is {} at the provider", refund.id)));

@@ -34,7 +34,8 @@ impl Sale {
 
     fn void(mut self, tickets: &[usize]) -> Self {
         for &ticket in tickets {
-            (self.books.tickets[ticket].is_valid, self.books.tickets[ticket].is_revoked) = (false, true);
+            self.books.tickets[ticket].is_valid = false;
+            self.books.tickets[ticket].is_revoked = true;
         }
         self
     }
@@ -42,12 +43,14 @@ impl Sale {
     /// A refund on both sides, 10 ms after the previous one. Without `id` it was made at the provider.
     fn paid(self, id: Option<&str>, amount: u64) -> Self {
         self.with(|order, intent| {
-            let (provider_id, created_ms) = (format!("re_{}", intent.refunds.len()), 10 * intent.refunds.len() as u64);
+            let provider_id = format!("re_{}", intent.refunds.len());
+            let created_ms = 10 * intent.refunds.len() as u64;
             order["refunds"]
                 .as_array_mut()
                 .unwrap()
                 .push(json!({"provider_id": provider_id, "amount": {"amount": amount}, "state": "done"}));
-            let (refund, status) = (id.map(str::to_owned), "succeeded".into());
+            let refund = id.map(str::to_owned);
+            let status = "succeeded".into();
             intent.refunds.push(Refund { id: provider_id, refund, amount, status, created_ms, ..Refund::default() });
             order["refunded"] = json!({"amount": intent.refunded()});
         })
@@ -64,7 +67,10 @@ impl Sale {
 
     /// The first refund fails at this time, at the provider only.
     fn failed_there(self, at_ms: u64) -> Self {
-        self.with(|_, intent| (intent.refunds[0].status, intent.refunds[0].failed_ms) = ("failed".into(), Some(at_ms)))
+        self.with(|_, intent| {
+            intent.refunds[0].status = "failed".into();
+            intent.refunds[0].failed_ms = Some(at_ms);
+        })
     }
 
     fn failed(self, at_ms: u64) -> Self {
@@ -80,9 +86,12 @@ impl Sale {
 
     fn disputed(self, status: &str, state: &str) -> Self {
         self.with(|order, intent| {
-            (intent.dispute, order["disputes"]) = (Some(status.into()), json!([{"state": state}]));
+            intent.dispute = Some(status.into());
+            order["disputes"] = json!([{"state": state}]);
             if status == "lost" {
-                (intent.charged_back, order["charged_back"], order["state"]) = (2 * PRICE, order["total"].clone(), "charged_back".into());
+                intent.charged_back = 2 * PRICE;
+                order["charged_back"] = order["total"].clone();
+                order["state"] = "charged_back".into();
             }
         })
     }
@@ -91,14 +100,17 @@ impl Sale {
     fn unsold(mut self, status: &str) -> Self {
         self.books.tickets.clear();
         self.with(|order, intent| {
-            (order["state"], order["payment"]) = ("failed".into(), "failed".into());
-            (intent.status, intent.captured) = (status.into(), 0);
+            order["state"] = "failed".into();
+            order["payment"] = "failed".into();
+            intent.status = status.into();
+            intent.captured = 0;
         })
     }
 
     /// The buyer was told that the payment failed.
     fn refused(mut self) -> Self {
-        (self.ops[0].end, self.ops[0].got) = (Kind::Fail, json!({"payment": "failed"}));
+        self.ops[0].end = Kind::Fail;
+        self.ops[0].got = json!({"payment": "failed"});
         self
     }
 
@@ -118,8 +130,10 @@ fn orders_that_match_the_providers_ledger_are_good() {
     Sale::new().refused().unsold("canceled").has(&[]);
     Sale::new().unsold("canceled").refused().paid(None, 100).with(|_, intent| intent.captured = 100).has(&[]);
     let cancelled = Sale::new().with(|order, intent| {
-        (order["state"], order["payment"]) = ("cancelled".into(), "capture_failed".into());
-        (intent.status, intent.captured) = ("canceled".into(), 0);
+        order["state"] = "cancelled".into();
+        order["payment"] = "capture_failed".into();
+        intent.status = "canceled".into();
+        intent.captured = 0;
     });
     cancelled.has(&["ticket_without_money"]);
     cancelled.void(&[0, 1]).has(&[]);
@@ -187,7 +201,10 @@ fn only_a_full_refund_at_the_provider_voids_tickets() {
     }
     let goodwill = Sale::new().op("refund", json!({"order": "o", "goodwill": 2 * PRICE}), json!({"refund": "r"}));
     goodwill.paid(Some("r"), 2 * PRICE).has(&[]);
-    let unseen = Sale::new().paid(None, 1).with(|order, _| (order["refunds"], order["refunded"]) = (json!([]), Value::Null));
+    let unseen = Sale::new().paid(None, 1).with(|order, _| {
+        order["refunds"] = json!([]);
+        order["refunded"] = Value::Null;
+    });
     unseen.has(&["money_is_not_the_order", "refunds_differ"]);
 }
 

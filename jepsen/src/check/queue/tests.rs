@@ -22,7 +22,8 @@ impl TestHistory {
     }
 
     fn of(list: &[u128]) -> Self {
-        let (entries, ops) = (json!([entry(1, 1, THRESHOLD)]), Vec::new());
+        let entries = json!([entry(1, 1, THRESHOLD)]);
+        let ops = Vec::new();
         let record = json!({
             "state": {"threshold": format!("{THRESHOLD:016x}"), "incarnation": 0, "as_of": "2031-05-01T10:00:00Z"},
             "draw": drawn(&list[..EARLY]), "entries": entries,
@@ -39,7 +40,10 @@ impl TestHistory {
     fn op(mut self, f: &str, asked: Value, end: Kind, got: Value) -> Self {
         let index = self.ops.len() as u64;
         let error = got.as_str().map(str::to_owned);
-        let (from, to, f, position) = (index * 10, index * 10 + 5, f.to_owned(), None);
+        let from = index * 10;
+        let to = index * 10 + 5;
+        let f = f.to_owned();
+        let position = None;
         self.ops.push(Op { index, process: 0, f, asked, from, to, end, got, position, error });
         self
     }
@@ -65,7 +69,8 @@ impl TestHistory {
     }
 
     fn verdict_with_clocks(self, were_wrong: bool) -> Verdict {
-        let (record, asked) = (self.record.clone(), json!({"event": 0, "commitment": hex(&sha256(&[&SECRET]))}));
+        let record = self.record.clone();
+        let asked = json!({"event": 0, "commitment": hex(&sha256(&[&SECRET]))});
         check(&self.op("record", asked, Kind::Ok, record).ops, were_wrong)
     }
 
@@ -94,7 +99,9 @@ fn tile(list: &[u128]) -> String {
 
 /// The draw among these people, as the cluster publishes it.
 fn drawn(early: &[u128]) -> Value {
-    let (count, tree, commitment) = (early.len() as u64, root(early), sha256(&[&SECRET]));
+    let count = early.len() as u64;
+    let tree = root(early);
+    let commitment = sha256(&[&SECRET]);
     let draw = Draw { secret: SECRET, ..Draw::default() };
     let seed = Published { commitment, closing: Some((count, tree)), draw: Some(draw) }.seed().expect("there was a draw");
     json!({
@@ -138,7 +145,8 @@ fn a_changed_place_is_found() {
 fn an_overtaken_person_is_found() {
     let mut tale = TestHistory::new();
     // Person 2 asks only after person 5 has a place.
-    (tale.ops[2].from, tale.ops[2].to) = (56, 57);
+    tale.ops[2].from = 56;
+    tale.ops[2].to = 57;
     assert_eq!(tale.names(), ["order_against_time"]);
     let mut tale = TestHistory::new();
     tale.ops.remove(3);

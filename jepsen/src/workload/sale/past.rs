@@ -70,12 +70,14 @@ impl PastEvents {
                 true => (json!({"tickets": [ticket]}), json!({"tickets": [ticket]})),
                 false => (json!({"amount": GOODWILL}), json!({"goodwill": GOODWILL})),
             };
-            (asked["order"], asked["event"]) = (order.as_str().into(), event.id.as_str().into());
+            asked["order"] = order.as_str().into();
+            asked["event"] = event.id.as_str().into();
             ask(buyer, refunds::write(format!("late-refund-{name}"), &self.staff, format!("/order/{order}/refund"), body, asked)).await;
         }
         let event = buyer.draw.pick(&self.events);
         let (order, _) = buyer.draw.pick(&event.orders);
-        let (path, asked) = (format!("/order/{order}"), json!({"order": order, "event": event.id}));
+        let path = format!("/order/{order}");
+        let asked = json!({"order": order, "event": event.id});
         let read = Read { f: "order", asked, path: &path, token: Some(&self.staff), absent: Some(json!({"absent": true})) };
         let refunds = |reply: &Reply| reply.body["refunds"].as_array().into_iter().flatten().map(|refund| refund["id"].clone()).collect();
         buyer.read(read, |reply| Some(json!({"refunds": Value::Array(refunds(reply))}))).await;
@@ -84,7 +86,8 @@ impl PastEvents {
     /// Archives the events once more, so that the final reads use their files. Checks that the holders of each event have its files, or can
     /// fetch them, and that no other node does.
     pub async fn end(&self, shared: &Arc<Shared>) -> Verdict {
-        let (mut verdict, since) = (Verdict::default(), Instant::now());
+        let mut verdict = Verdict::default();
+        let since = Instant::now();
         let mut operator = Buyer::new(shared, Draw::new(0), 1);
         let mut newest = Vec::new();
         for event in &self.events {
@@ -104,7 +107,8 @@ impl PastEvents {
             verdict.anomalies.push(Anomaly::new(name, detail, Vec::new()));
         }
         for (file, group) in newest {
-            let (holders, mut with_file) = (shared.cluster.holders(group), self.nodes(shared));
+            let holders = shared.cluster.holders(group);
+            let mut with_file = self.nodes(shared);
             with_file.retain(|node| has_file(&shared.cluster, *node, &file));
             *verdict.counts.entry("archive files looked up on all nodes".into()).or_default() += 1;
             if !with_file.iter().eq(holders.iter().filter(|node| shared.cluster.is_running(**node))) {
@@ -119,7 +123,8 @@ impl PastEvents {
     pub async fn read_orders(&self, shared: &Shared, orders: &mut Vec<Value>) -> anyhow::Result<Verdict> {
         let mut verdict = Verdict::default();
         for (order, _) in self.events.iter().flat_map(|event| &event.orders) {
-            let (path, mut seen) = (format!("/order/{order}"), Vec::new());
+            let path = format!("/order/{order}");
+            let mut seen = Vec::new();
             for base in self.nodes(shared).into_iter().map(|node| shared.cluster.url(node)) {
                 let request = Request { base: &base, path: &path, token: Some(&self.staff), ..Request::default() };
                 if let CallResult::Definite(reply) = shared.http.send(&request).await {
@@ -149,7 +154,8 @@ async fn sell_out(mut buyer: Buyer, staff: &str, venue: &str, person: &Person) -
     let key = format!("past event {}", person.id);
     let id = setup::id(&setup::post_until_definite(&shared.cluster, &shared.http, Some(staff), "/event", &key, &body).await?)?;
     let write = |f: &'static str, asked: Value, path: String, body: Value| {
-        let (key, token) = (format!("{f}-{id}-{asked}").replace(|letter: char| !letter.is_alphanumeric(), "-"), person.token.clone());
+        let key = format!("{f}-{id}-{asked}").replace(|letter: char| !letter.is_alphanumeric(), "-");
+        let token = person.token.clone();
         Write { f, asked, method: Method::POST, path, key, body, token, if_match: None, pass: None }
     };
     let mut orders = Vec::new();

@@ -42,7 +42,8 @@ impl<'a> Purchases<'a> {
             return;
         }
         let (order, tickets) = buyer.draw.pick(hot).clone();
-        let (ticket, of_order) = (buyer.draw.pick(&tickets), format!("/order/{order}/refund"));
+        let ticket = buyer.draw.pick(&tickets);
+        let of_order = format!("/order/{order}/refund");
         let (token, path, body, asked) = match buyer.draw.below(10) {
             0..3 => (self.buyer, format!("/user/ticket/{ticket}/refund"), json!({}), json!({"tickets": [ticket]})),
             3..5 => (self.buyer, of_order, json!({}), json!({"tickets": tickets})),
@@ -59,12 +60,14 @@ impl<'a> Purchases<'a> {
             return;
         }
         let order = buyer.draw.pick(&self.refunded).clone();
-        let (base, path) = (buyer.shared.cluster.url(*buyer.draw.pick(&buyer.shared.cluster.nodes())), format!("/order/{order}"));
+        let base = buyer.shared.cluster.url(*buyer.draw.pick(&buyer.shared.cluster.nodes()));
+        let path = format!("/order/{order}");
         let request = Request { base: &base, path: &path, token: Some(self.staff), ..Request::default() };
         if let CallResult::Definite(reply) = buyer.shared.http.send(&request).await
             && let Some(owed) = reply.body["owed"]["amount"].as_u64()
         {
-            let (body, asked) = (json!({"amount": owed}), json!({"retry": owed}));
+            let body = json!({"amount": owed});
+            let asked = json!({"retry": owed});
             self.send(buyer, order, write(format!("retry-{name}"), self.staff, format!("{path}/refund"), body, asked)).await;
         }
     }

@@ -72,7 +72,8 @@ fn an_audited_command_holds_no_other() {
 
 #[test]
 fn audited_and_denied_commands_survive_encoding() {
-    let (mut ledger, commands) = (full(), [asked(promoted()), denied(3)]);
+    let mut ledger = full();
+    let commands = [asked(promoted()), denied(3)];
     commands.iter().for_each(|command| drop(ledger.apply(Timestamp(500), command, &mut vec![])));
     check_round_trips("audited", &commands, &[], &ledger);
 }

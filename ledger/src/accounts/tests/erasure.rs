@@ -7,7 +7,8 @@ use crate::model::tickets::{OFFER_TTL, TicketOffer};
 
 /// Parses the commands of this module; `None` for others.
 pub fn parse(line: &Line<'_>, step: u64) -> Option<AccountCommand> {
-    let (user, attempt) = (UserId(line.number("user", 0).into()), line.number("attempt", 1));
+    let user = UserId(line.number("user", 0).into());
+    let attempt = line.number("attempt", 1);
     let email = line.repeated("email", "a@b");
     let command = match line.verb {
         "close" => ErasureCommand::Close { attempt, version: line.number("version", 0) as u32 },
@@ -32,7 +33,8 @@ pub fn parse(line: &Line<'_>, step: u64) -> Option<AccountCommand> {
 }
 
 fn run(bench: &mut Bench, line: &Line<'_>) -> String {
-    let (ledger, user) = (&bench.ledger, UserId(line.number("user", 0).into()));
+    let ledger = &bench.ledger;
+    let user = UserId(line.number("user", 0).into());
     let list = |ids: Vec<UserId>| ids.iter().map(|user| user.0.to_string()).collect::<Vec<_>>().join(" ");
     match line.verb {
         "snapshot-has" => {

@@ -21,9 +21,11 @@ pub(super) fn hash(name: &str) -> SecretHash {
 pub(super) fn parse(line: &Line<'_>, step: u64) -> AccountCommand {
     let request = Request { id: RequestId(line.number("r", 1000 + step).into()), fingerprint: line.number("fingerprint", 1) };
     let id = |key: &str| u128::from(line.number(key, 0));
-    let (user, session) = (UserId(id("user")), SessionId(id("session")));
+    let user = UserId(id("user"));
+    let session = SessionId(id("session"));
     let secret = |key: &str| hash(line.text(key).unwrap_or("t"));
-    let (version, change) = (line.number("version", 0) as u32, line.number("change", 0) as u32);
+    let version = line.number("version", 0) as u32;
+    let change = line.number("change", 0) as u32;
     let password = || line.repeated("hash", "$new");
     let email = || line.repeated("email", "new@b");
     let of_session = |command| AccountCommand::Session { user, command };
@@ -61,7 +63,9 @@ pub(super) fn parse(line: &Line<'_>, step: u64) -> AccountCommand {
         "key" => {
             let scopes = if line.text("scopes").is_some() { Scopes::default() } else { [Scope::Book, Scope::Scan].into_iter().collect() };
             let expires_at = line.text("until_s").map(|_| Timestamp(line.number("until_s", 0) * 1_000_000));
-            let (name, secret, key) = (line.repeated("name", "Gate 4"), secret("token"), KeyId(id("key")));
+            let name = line.repeated("name", "Gate 4");
+            let secret = secret("token");
+            let key = KeyId(id("key"));
             AccountCommand::Key { user, command: KeyCommand::Create { request, key, name, secret, scopes, expires_at } }
         }
         "revoke" => AccountCommand::Key { user, command: KeyCommand::Revoke { key: KeyId(id("key")), actor: UserId(id("actor")) } },
@@ -155,9 +159,12 @@ impl Bench {
 
     /// All steps of a change of the address, up to the first that is refused.
     fn change_address(&mut self, line: &Line<'_>) -> String {
-        let (user, email, token) = (UserId(line.number("user", 0).into()), line.repeated("email", ""), hash("move"));
+        let user = UserId(line.number("user", 0).into());
+        let email = line.repeated("email", "");
+        let token = hash("move");
         let change = self.ledger.user(user).unwrap().email_changes + 1;
-        let (ask, reserve) = (EmailCommand::Ask { email: email.clone(), token }, EmailCommand::Reserve { email, change });
+        let ask = EmailCommand::Ask { email: email.clone(), token };
+        let reserve = EmailCommand::Reserve { email, change };
         for command in [ask, EmailCommand::Confirm { token }, reserve, EmailCommand::Switch { change }] {
             self.at += 1;
             let reply = apply_recorded(&mut self.ledger, Timestamp(self.at), &AccountCommand::Email { user, command }, &mut vec![]);
@@ -270,7 +277,8 @@ fn a_new_session_replaces_the_one_unused_the_longest() {
     let mut ledger = AccountLedger::default();
     ledger.apply(Timestamp(0), &commands_of_identity()[0], &mut vec![]);
     for number in 0..SESSIONS_MAX as u64 + 3 {
-        let (session, token) = (SessionId(number.into()), hash(&number.to_string()));
+        let session = SessionId(number.into());
+        let token = hash(&number.to_string());
         let command = SessionCommand::Open { session, version: 0, token, address: String::new(), agent: String::new(), totp_step: None };
         ledger.apply(Timestamp(1 + number), &AccountCommand::Session { user: UserId(1), command }, &mut vec![]);
     }

@@ -82,7 +82,9 @@ fn a_buyer_on_a_waiting_list_is_notified_of_each_hold_once() {
 fn ticket_holders_are_notified_of_a_new_start_once_and_sent_notices_are_removed() {
     let mut ledger = AccountLedger::default();
     deliver(&mut ledger, vec![ticket(ADA, 10, 1, false), ticket(ADA, 11, 1, false), ticket(BOB, 12, 1, true)]);
-    let (request, known_start, starts_at) = (Request { id: RequestId(7), fingerprint: 0 }, Timestamp(5), Timestamp(6));
+    let request = Request { id: RequestId(7), fingerprint: 0 };
+    let known_start = Timestamp(5);
+    let starts_at = Timestamp(6);
     let topics = crate::command::Topics { has_details: true, announcement: Some(1) };
     let command = AccountCommand::EventChanged { request, event: EventId(900), known_start, starts_at, waiting: vec![], topics };
     for _ in 0..2 {
@@ -92,7 +94,8 @@ fn ticket_holders_are_notified_of_a_new_start_once_and_sent_notices_are_removed(
     let changed = Notice { user: UserId(ADA.into()), event: Some(EventId(900)), news, to: None };
     assert_eq!(waiting(&ledger, Mail::Bulk), [changed]);
     assert!(restore(&ledger).notices().all().eq(ledger.notices().all()));
-    let (received, bulk) = (waiting(&ledger, Mail::Transactional), ledger.notices().waiting(Mail::Bulk).next().unwrap().clone());
+    let received = waiting(&ledger, Mail::Transactional);
+    let bulk = ledger.notices().waiting(Mail::Bulk).next().unwrap().clone();
     assert_eq!(bulk.queued_at, Steady(10));
     ledger.apply(Timestamp(11), &AccountCommand::Mailed { numbers: vec![bulk.number] }, &mut vec![]);
     assert_eq!((waiting(&ledger, Mail::Bulk), waiting(&ledger, Mail::Transactional)), (vec![], received));
@@ -122,8 +125,11 @@ fn emails(ledger: &AccountLedger) -> Vec<(String, NoticeKind)> {
 
 fn registered() -> AccountLedger {
     let mut ledger = AccountLedger::default();
-    let (request, user) = (Request { id: RequestId(1), fingerprint: 0 }, UserId(ADA.into()));
-    let (email, name, password_hash) = ("ada@b".to_string(), "Ada".to_string(), "$hash".to_string());
+    let request = Request { id: RequestId(1), fingerprint: 0 };
+    let user = UserId(ADA.into());
+    let email = "ada@b".to_string();
+    let name = "Ada".to_string();
+    let password_hash = "$hash".to_string();
     let command = AccountCommand::Register { request, user, email, name, password_hash, role: Role::Customer };
     ledger.apply(Timestamp(1), &command, &mut vec![]);
     ledger
@@ -137,7 +143,9 @@ fn offered(epoch: u64, to: &str, is_silent: bool) -> Delivery {
 #[test]
 fn offers_of_tickets_queue_notices_to_both_sides() {
     let mut ledger = registered();
-    let (ada, ben, id) = ("ada@b".to_string(), "ben@b".to_string(), ticket_id(10));
+    let ada = "ada@b".to_string();
+    let ben = "ben@b".to_string();
+    let id = ticket_id(10);
     let made = |to: &str| (ada.clone(), NoticeKind::OfferMade { receiver: to.to_string() });
     deliver(&mut ledger, vec![bought(ADA, 1, OrderState::Confirmed, 0), ticket(ADA, 10, 1, false)]);
     let mut expected = emails(&ledger);
@@ -212,11 +220,13 @@ fn takeover() -> Vec<AccountCommand> {
     let request = |id| Request { id: RequestId(id), fingerprint: 0 };
     let hash = super::identity::hash;
     let open = |session, version| {
-        let (address, agent) = (String::new(), String::new());
+        let address = String::new();
+        let agent = String::new();
         let command = SessionCommand::Open { session: SessionId(session), version, token: hash("s"), address, agent, totp_step: None };
         AccountCommand::Session { user, command }
     };
-    let (name, scopes) = ("Backdoor".to_string(), Scopes::from_iter([Scope::Book]));
+    let name = "Backdoor".to_string();
+    let scopes = Scopes::from_iter([Scope::Book]);
     let key = KeyCommand::Create { request: request(2), key: KeyId(5), name, secret: hash("k"), scopes, expires_at: None };
     let set = PasswordCommand::Set { request: request(4), version: 1, hash: "$new".to_string(), keep: Some(SessionId(8)) };
     vec![

@@ -23,7 +23,8 @@ pub(super) fn asked(command: CatalogCommand) -> CatalogCommand {
 
 /// Runs all commands twice as audited ones. Returns the ledger and the number of commands that stored something.
 fn populated() -> (CatalogLedger, usize) {
-    let (mut ledger, mut stored) = (CatalogLedger::default(), 0);
+    let mut ledger = CatalogLedger::default();
+    let mut stored = 0;
     for (step, command) in commands().into_iter().enumerate() {
         let command = asked(command);
         let reply = ledger.apply(Timestamp(step as u64), &command, &mut vec![]);

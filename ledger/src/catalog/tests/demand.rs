@@ -44,7 +44,8 @@ fn views_and_postponed_events_survive_encoding() {
 
 #[test]
 fn a_visitor_counts_again_on_the_next_day() {
-    let (mut ledger, views) = (full(), &more()[0]);
+    let mut ledger = full();
+    let views = &more()[0];
     let hour = |hour: u64| Timestamp((20_000 * 24 + hour) * 3_600_000_000);
     let [morning, evening, next_day] = [1, 23, 25].map(|at| {
         ledger.apply(hour(at), views, &mut vec![]);

@@ -26,7 +26,8 @@ fn doors_stay_open_until_the_event_ends_unless_the_terms_close_them() {
     assert_eq!((event.doors().close, event.terms.entry.reentry), (hour(112), Reentry::None));
     event.set_duration(Some(hours(72)));
     assert_eq!((event.doors().close, event.terms.entry.reentry), (hour(172), Reentry::Daily));
-    (event.terms.entry.doors_after, event.terms.entry.reentry) = (Some(hours(1)), Reentry::None);
+    event.terms.entry.doors_after = Some(hours(1));
+    event.terms.entry.reentry = Reentry::None;
     event.set_duration(Some(hours(96)));
     assert_eq!((event.doors().close, event.terms.entry.reentry), (hour(101), Reentry::None), "the organiser's choices stay");
 }
@@ -46,7 +47,8 @@ fn a_relative_deadline_follows_the_start_in_both_directions_and_a_fixed_one_only
 fn the_ends_of_the_sale_and_of_transfers_move_with_the_start() {
     for (status, until, previous) in [(EventStatus::Published, 70, Some(hour(100))), (EventStatus::Draft, 120, None)] {
         let mut event = Event { status, sales_end: Some(hour(101)), ..published() };
-        (event.terms.entry.transfer_until, event.terms.refunds.until) = (Some(hour(98)), Some(hour(70)));
+        event.terms.entry.transfer_until = Some(hour(98));
+        event.terms.refunds.until = Some(hour(70));
         event.move_start(hour(150));
         assert_eq!((event.sales_end(), event.terms.entry.transfer_until), (hour(151), Some(hour(148))));
         assert_eq!((event.terms.refunds.until, event.previous_start), (Some(hour(until)), previous));

@@ -129,7 +129,8 @@ fn every_group_keeps_an_active_holder_and_only_removed_nodes_are_gone() {
 
 #[test]
 fn the_level_rises_when_all_nodes_know_it_and_applies_to_later_nodes() {
-    let (mut ledger, next) = (CatalogLedger::default(), Level(2));
+    let mut ledger = CatalogLedger::default();
+    let next = Level(2);
     let runs = |node, level| CatalogCommand::Member(MemberCommand::Runs { node, level });
     let comes = |number, token, level| {
         CatalogCommand::Member(MemberCommand::Join { request: request(number), token: SecretHash([token; 32]), level })
@@ -172,7 +173,8 @@ fn malformed_commands_are_refused_with_a_pointer() {
         ("a", "b", Millis(1), "malformed /ttl"),
         ("a", "b", Millis(INVITATION_MAX.0 + 1), "malformed /ttl"),
     ] {
-        let (peer, http) = (peer.to_string(), http.to_string());
+        let peer = peer.to_string();
+        let http = http.to_string();
         let bad = MemberCommand::Invite { request: request(1), peer, http, token: SecretHash([1; 32]), ttl, shard: (1, 1) };
         assert_eq!(apply(&mut ledger, 3, &CatalogCommand::Member(bad)), pointer);
     }

@@ -57,7 +57,9 @@ fn report(from: u64, to: u64, failed: bool) -> CatalogCommand {
     if failed {
         deliveries.push(delivery(to + 1, 500));
     }
-    let (from, to, next_try) = (place(1, from), place(1, to), failed.then_some(Timestamp(77)));
+    let from = place(1, from);
+    let to = place(1, to);
+    let next_try = failed.then_some(Timestamp(77));
     CatalogCommand::Webhook(WebhookCommand::Report(WebhookReport { webhook: WebhookId(1), from, to, deliveries, next_try }))
 }
 
@@ -66,7 +68,8 @@ fn notified(disabled_at: u64) -> CatalogCommand {
 }
 
 fn asked(number: u128, what: u8, id: u128) -> CatalogCommand {
-    let (request, webhook) = (request(number), WebhookId(id));
+    let request = request(number);
+    let webhook = WebhookId(id);
     CatalogCommand::Webhook(match what {
         0 => WebhookCommand::Rotate { request, webhook },
         1 => WebhookCommand::Delete { request, webhook },

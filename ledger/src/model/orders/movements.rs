@@ -146,12 +146,15 @@ impl Order {
         balances.iter_mut().zip(self.tickets.iter()).for_each(|(balance, ticket)| balance.refunded_tickets = ticket.void.into());
         let mut lacking = vec![0; balances.len()];
         for refund in &self.refunds {
-            let (mut amount, has_failed) = (refund.amount.saturating_add(refund.paid_elsewhere), refund.state == RefundState::Failed);
+            let mut amount = refund.amount.saturating_add(refund.paid_elsewhere);
+            let has_failed = refund.state == RefundState::Failed;
             // An amount without tickets first makes up for failed refunds, and belongs to their tickets.
             if refund.tickets.is_empty() && !has_failed {
                 for (balance, lack) in balances.iter_mut().zip(&mut lacking) {
                     let part = signed(amount).min(*lack);
-                    (balance.refunded, *lack, amount) = (balance.refunded + part, *lack - part, amount - part as u64);
+                    balance.refunded = balance.refunded + part;
+                    *lack = *lack - part;
+                    amount = amount - part as u64;
                 }
             }
             for (ordinal, part) in self.divide(amount, &refund.tickets) {
@@ -189,7 +192,8 @@ impl Order {
         let is_free = chosen.clone().all(|ordinal| self.tickets[ordinal].price == 0);
         let weight = |ordinal: usize| if is_free { 1 } else { u128::from(self.tickets[ordinal].price) };
         let total: u128 = chosen.clone().map(weight).sum();
-        let (mut weighed, mut given) = (0, 0);
+        let mut weighed = 0;
+        let mut given = 0;
         let part = |ordinal| {
             weighed += weight(ordinal);
             let upto = (u128::from(amount).saturating_mul(weighed) / total) as u64;

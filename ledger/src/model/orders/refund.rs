@@ -92,7 +92,9 @@ impl Refund {
     /// A refund without tickets that the provider does not have yet. A refund of zero is done at once.
     pub(crate) fn new(id: RefundId, amount: u64, by: Actor, reason: &str, at: Timestamp) -> Self {
         let state = if amount == 0 { RefundState::Done } else { RefundState::Requested };
-        let (tickets, code, reference) = (Vec::new(), Arc::default(), Arc::default());
+        let tickets = Vec::new();
+        let code = Arc::default();
+        let reference = Arc::default();
         Self { id, amount, tickets, reason: reason.into(), state, requested_at: at, by, code, reference, owed: 0, paid_elsewhere: 0 }
     }
 
@@ -115,7 +117,9 @@ impl Refund {
     }
 
     pub(crate) fn fail(&mut self, code: &str) {
-        (self.state, self.code, self.owed) = (RefundState::Failed, code.into(), self.amount);
+        self.state = RefundState::Failed;
+        self.code = code.into();
+        self.owed = self.amount;
     }
 }
 

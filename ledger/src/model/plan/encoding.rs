@@ -52,7 +52,8 @@ pub fn decode_plan(bytes: &[u8]) -> Result<Plan, CodecError> {
         fields(&mut decoder, 2)?;
         plan.levels.push(Level { name: name(&mut decoder)?, color: decoder.u32()? });
     }
-    let (mut rows_left, mut seats_left) = (SEATS_MAX as usize, SEATS_MAX as usize);
+    let mut rows_left = SEATS_MAX as usize;
+    let mut seats_left = SEATS_MAX as usize;
     for _ in 0..count(&mut decoder, "sections", SECTIONS_MAX)? {
         plan.sections.push(section(&mut decoder, &mut rows_left, &mut seats_left)?);
     }

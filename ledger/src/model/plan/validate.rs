@@ -141,7 +141,9 @@ impl Check<'_> {
     fn row(&mut self, section: &Section, row: &Row) {
         self.name("row", &row.name, false);
         for (seat, count) in repeated(row.seats.iter().map(|seat| seat.name.as_str())) {
-            let (section, row, seat) = (section.name.clone(), row.name.clone(), seat.into());
+            let section = section.name.clone();
+            let row = row.name.clone();
+            let seat = seat.into();
             self.problems.push(PlanProblem::DuplicateSeat { section, row, seat, count });
         }
         let mut levels = BTreeSet::new();

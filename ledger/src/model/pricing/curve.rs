@@ -26,7 +26,8 @@ pub(super) fn at(curve: &[CurvePoint], at: Timestamp) -> u64 {
         (None, Some(first)) => share(first),
         (Some(last), None) => share(last),
         (Some(before), Some(after)) => {
-            let (from, to) = (i128::from(share(before)), i128::from(share(after)));
+            let from = i128::from(share(before));
+            let to = i128::from(share(after));
             let width = i128::from(after.at.0.saturating_sub(before.at.0)).max(1);
             let gone = i128::from(at.0.saturating_sub(before.at.0));
             (from + (to - from) * gone / width).clamp(0, i128::from(PPM)) as u64

@@ -112,7 +112,8 @@ impl Run<'_> {
             smoothed_held_before: self.smooth,
         };
         let step = demand.step(self.price, now.at, &inputs);
-        (self.smooth, self.stepped) = (step.smooth, now);
+        self.smooth = step.smooth;
+        self.stepped = now;
         self.set(step.price);
     }
 

@@ -94,7 +94,8 @@ fn one_block(seating: &SeatingIndex, board: &FreeSeats, query: &SeatQuery<'_>, s
     if query.accessible {
         return accessible_block(seating, board, query, size);
     }
-    let (mut clean, mut tight): (Option<Block>, Option<Block>) = (None, None);
+    let mut clean: Option<Block> = None;
+    let mut tight: Option<Block> = None;
     for number in board.rows_for(seating, size) {
         let row = &seating.rows[number];
         // Rows are ordered by their cheapest seat, so no later row can be better.
@@ -167,7 +168,8 @@ fn accessible_block(seating: &SeatingIndex, board: &FreeSeats, query: &SeatQuery
 
 /// Step 3.
 fn two_rows(seating: &SeatingIndex, board: &FreeSeats, query: &SeatQuery<'_>) -> Option<[Block; 2]> {
-    let (large, small) = (query.quantity.div_ceil(2), query.quantity / 2);
+    let large = query.quantity.div_ceil(2);
+    let small = query.quantity / 2;
     let mut best: Option<SplitBlocks> = None;
     for front in board.rows_for(seating, small).filter(|&front| query.allows_row(&seating.rows[front])) {
         for back in seating.spans_behind(&seating.rows[front]) {
@@ -236,7 +238,8 @@ fn is_aligned_by_number(front_row: &RowSpan, front: Block, back_row: &RowSpan, b
         let begin = i64::from(2 * (block.first - row.first)) - i64::from(row.len);
         (begin, begin + i64::from(2 * block.size))
     };
-    let (front, back) = (edges(front_row, front), edges(back_row, back));
+    let front = edges(front_row, front);
+    let back = edges(back_row, back);
     front.0 < back.1 && back.0 < front.1
 }
 

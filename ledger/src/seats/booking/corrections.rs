@@ -42,7 +42,8 @@ impl Transaction<'_> {
             terms.refunds = old.refunds;
         }
         if self.sale.has_opened(self.now.clock) {
-            (terms.opens_at, terms.opens_by_hand) = (old.opens_at, old.opens_by_hand);
+            terms.opens_at = old.opens_at;
+            terms.opens_by_hand = old.opens_by_hand;
         }
         let has_moved = (terms.opens_at, terms.opens_by_hand) != (old.opens_at, old.opens_by_hand);
         let state = self.sale.head.state;
@@ -101,7 +102,8 @@ impl Transaction<'_> {
         let event = self.sale.id;
         let Some(cell) = self.sale.areas.get_mut(usize::from(area.0)) else { return };
         self.digest.remove(hashes::area(event, area, cell));
-        (cell.capacity, cell.blocked) = (capacity, blocked(cell.blocked));
+        cell.capacity = capacity;
+        cell.blocked = blocked(cell.blocked);
         self.digest.add(hashes::area(event, area, cell));
         self.sale.totals.blocked = blocked(self.sale.totals.blocked);
     }

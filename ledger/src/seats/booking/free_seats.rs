@@ -108,7 +108,8 @@ impl FreeSeats {
     fn update_longest(&mut self, seating: &SeatingIndex, number: usize, longest: u32) {
         let before = core::mem::replace(&mut self.longest[number], longest);
         let rank = seating.rank_of[number] as usize;
-        let (low, high) = (before.min(longest) as usize, before.max(longest) as usize);
+        let low = before.min(longest) as usize;
+        let high = before.max(longest) as usize;
         for index in low.min(FITS)..high.min(FITS) {
             self.fits[index][rank / 64] ^= 1 << (rank % 64);
         }
@@ -204,7 +205,8 @@ mod tests {
             assert_eq!(board.ordinary(&seating), ordinary.count() as u32);
             assert_eq!(board, FreeSeats::of(&seating, |seat| free[seat.0 as usize]), "step {step}");
             for (number, row) in seating.rows.iter().enumerate() {
-                let (mut longest, mut run) = (0, 0);
+                let mut longest = 0;
+                let mut run = 0;
                 for place in 0..row.len {
                     let ordinary = ![11, 12].contains(&(place % 29));
                     run = if free[(row.first + place) as usize] && ordinary { run + 1 } else { 0 };

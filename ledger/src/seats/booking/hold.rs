@@ -73,7 +73,8 @@ impl Transaction<'_> {
         let Buyer { hold: id, user, expect_total, bounds, is_offer } = *buyer;
         let allocation = usable.and_then(|usable| usable.allocation);
         let items = self.quote(&seats, &areas);
-        let (has, count) = (self.sale.user_count(user), items.count());
+        let has = self.sale.user_count(user);
+        let count = items.count();
         let origin = self.sale.origin_of(user, &bounds, is_offer);
         if !bounds.is_in_person {
             self.check_user_limit(user, count)?;

@@ -35,7 +35,9 @@ impl Transaction<'_> {
             let detail = "pay first or confirm your e-mail address: then the hold can be extended";
             return Err(Rejection::WrongState { detail: detail.into() });
         }
-        let (extended_at, expires_at, limit) = (hold.extended_at, hold.expires_at, hold.hard_limit(ttl));
+        let extended_at = hold.extended_at;
+        let expires_at = hold.expires_at;
+        let limit = hold.hard_limit(ttl);
         let until = self.now.steady.plus(ttl).min(limit);
         if expires_at >= limit {
             return Err(Rejection::TooSoon { retry_at: None });

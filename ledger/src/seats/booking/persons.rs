@@ -56,7 +56,8 @@ impl Transaction<'_> {
     /// Counts the seats of an account for this person. An account that has seats stays with its person: otherwise it could take them away
     /// from that person's limit.
     pub(crate) fn set_person(&mut self, user: UserId, person: PersonId) {
-        let (event, total) = (self.sale.id, self.sale.user_count(user).total());
+        let event = self.sale.id;
+        let total = self.sale.user_count(user).total();
         if let Some(&known) = self.sale.persons.of.get(&user) {
             if total > 0 {
                 return;

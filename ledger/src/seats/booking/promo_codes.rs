@@ -112,7 +112,9 @@ impl Transaction<'_> {
 
     /// The effect of a code on a hold with these lines. Refuses the code if its budget or its limit of tickets is too small for them.
     pub(crate) fn promo_effect(&self, usable: Usable, items: &Items, bounds: &HoldBounds) -> Result<Arc<Applied>, Rejection> {
-        let (book, price, tickets) = (&self.sale.promos, items.total(), items.count());
+        let book = &self.sale.promos;
+        let price = items.total();
+        let tickets = items.count();
         let promo = book.codes.get(usable.number).ok_or_else(|| refused(PromoReason::Unknown))?;
         let discount_of = |price| match promo.terms.discount.of(price) {
             0 => 0,

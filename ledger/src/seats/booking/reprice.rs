@@ -104,7 +104,8 @@ impl Transaction<'_> {
         if self.sale.head.state == SaleState::Cancelled {
             return Err(Rejection::InvalidSaleTransition { state: SaleState::Cancelled });
         }
-        let (price, taken) = (policy.opening_price(corrected.unwrap_or(view.price), view.taken), view.taken);
+        let price = policy.opening_price(corrected.unwrap_or(view.price), view.taken);
+        let taken = view.taken;
         let PriceRange { min: floor, max: ceiling } = policy.bounds(price);
         let is_bound = taken > 0 && self.sale.check_open(self.now.clock).is_ok();
         if is_bound && ceiling > view.bounds.max {
@@ -117,7 +118,8 @@ impl Transaction<'_> {
         self.open_prices();
         let tier = policy.tier(taken);
         let cause = PriceCause::Policy { policy: policy.clone(), taken, reason: reason.to_string(), price: corrected };
-        let (at, sold) = (self.first_step_from(), self.sale.price_inputs(level).sold);
+        let at = self.first_step_from();
+        let sold = self.sale.price_inputs(level).sold;
         self.change_price(level, Some((price, cause)), |level| {
             level.tier = tier;
             level.stepped_at = at;
@@ -151,7 +153,8 @@ impl Transaction<'_> {
 
     /// Changes the price record of a level. With a new price and its cause, it also stores the price change and emits it.
     fn change_price(&mut self, number: LevelIndex, new: Option<(u64, PriceCause)>, change: impl FnOnce(&mut LevelPrice)) {
-        let (event, at) = (self.sale.id, self.now.at);
+        let event = self.sale.id;
+        let at = self.now.at;
         let Some(level) = self.sale.prices.levels.get_mut(usize::from(number.0)) else { return };
         self.digest.remove(hash_level(event, number, level));
         change(level);

@@ -86,7 +86,8 @@ pub(crate) fn alternatives(seating: &SeatingIndex, board: &FreeSeats, wanted: &[
     let home = span.whole_row as usize;
     let aim = Aim { at: seating.point(middle.0), from_middle: i64::from(2 * (middle.0 - span.first)) - i64::from(span.len) };
     let rows = &seating.sections[usize::from(span.section.0)];
-    let (low, high) = (rows.start as usize, rows.end as usize);
+    let low = rows.start as usize;
+    let high = rows.end as usize;
     let near = (0..ALTERNATIVE_ROWS).flat_map(|step| {
         let front = home.checked_sub(step).filter(|&row| row >= low);
         let back = home.checked_add(step).filter(|&row| row < high && step > 0);

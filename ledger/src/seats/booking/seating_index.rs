@@ -90,9 +90,11 @@ impl SeatingIndex {
         let mut seating = Self::empty(plan, seat_total)?;
         let mut aisles = plan.aisles().into_iter();
         for (number, section) in plan.sections.iter().enumerate() {
-            let (begin, depth_max) = (seating.whole_rows.len() as u32, row_depth(section) * DEPTH_PERCENT_MAX / 100);
+            let begin = seating.whole_rows.len() as u32;
+            let depth_max = row_depth(section) * DEPTH_PERCENT_MAX / 100;
             for (row, aisles) in section.rows.iter().zip(&mut aisles) {
-                let (first_span, mut from) = (seating.rows.len(), 0);
+                let first_span = seating.rows.len();
+                let mut from = 0;
                 for to in aisles.into_iter().map(|place| place as usize).chain([row.seats.len()]) {
                     seating.add_row(plan, SectionIndex(number as u16), &row.seats[from..to])?;
                     from = to;

@@ -88,7 +88,8 @@ pub(crate) struct TypedPrice {
 /// A type that needs company, if these tickets have none for it. A ticket that is free by its type is no company, and a cheap place is none
 /// for an expensive seat: the reduction is at most the company's full price.
 pub(crate) fn unaccompanied(terms: &SaleTerms, tickets: impl Iterator<Item = TypedPrice>) -> Option<&TicketType> {
-    let (mut company, mut accompanied) = (None, Vec::new());
+    let mut company = None;
+    let mut accompanied = Vec::new();
     for TypedPrice { ticket_type: number, price, full_price } in tickets {
         match number.and_then(|number| terms.ticket_type(number)) {
             Some(chosen) if chosen.is_accompanied => accompanied.push((chosen, full_price.saturating_sub(price))),

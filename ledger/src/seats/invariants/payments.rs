@@ -80,7 +80,8 @@ fn check_confirmed(sale: &EventSale, order: &Order) -> Check {
     must!(value(true) + value(false) == i128::from(order.total), "its tickets do not add up to its total");
     must!(order.refunded <= order.total, "{} of {} refunded", order.refunded, order.total);
     let mut voided = BTreeSet::new();
-    let (mut given, mut kept) = (0, 0);
+    let mut given = 0;
+    let mut kept = 0;
     for refund in &order.refunds {
         let cost = check_refund(order, refund, &mut voided).map_err(|what| format!("refund {}: {what}", refund.id))?;
         let moved = if refund.state == RefundState::Failed { 0 } else { i128::from(refund.amount) };

@@ -45,7 +45,8 @@ fn check_draw(queue: &Queue) -> Check {
 }
 
 fn check_entries(queue: &Queue) -> Check {
-    let (mut threshold, mut seconds) = (0, BTreeMap::<u32, (u32, u32)>::new());
+    let mut threshold = 0;
+    let mut seconds = BTreeMap::<u32, (u32, u32)>::new();
     let mut numbers = BTreeMap::new();
     for (number, entry) in (0_u32..).zip(queue.entries(0)) {
         must!(entry.threshold >= threshold && entry.threshold <= queue.threshold(), "the threshold fell before entry {number}");
@@ -61,7 +62,8 @@ fn check_entries(queue: &Queue) -> Check {
         must!(entry.number < entry.joined && entry.joined <= queue.list.count(), "entry {number} has no place in the join list");
         must!(entry.second <= queue.admission.second, "entry {number} is in the future");
         let (entered, choosing) = seconds.entry(entry.second).or_default();
-        (*entered, *choosing) = (*entered + 1, *choosing + u32::from(!entry.has_held));
+        *entered = *entered + 1;
+        *choosing = *choosing + u32::from(!entry.has_held);
         if entry.until > queue.admission.second {
             let last = (queue.entry_of(entry.user), queue.last_entry(entry.person));
             must!(last == (Some((number, entry)), Some(entry)), "entry {number} has an open session, but is not the last of its person");

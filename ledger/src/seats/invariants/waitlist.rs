@@ -9,7 +9,8 @@ use crate::seats::event::EventSale;
 use crate::seats::records::Hold;
 
 pub(super) fn check(sale: &EventSale) -> Check {
-    let (list, buyers) = (&sale.waitlist, sale.waitlist.buyers.sorted());
+    let list = &sale.waitlist;
+    let buyers = sale.waitlist.buyers.sorted();
     let is_offer = |hold: &Hold| hold.is_offer && hold.is_live();
     for (&user, entry) in buyers.iter().copied() {
         must!(entry.waiting.user == user, "{user} is on the waiting list as {}", entry.waiting.user);

@@ -187,7 +187,8 @@ impl Transaction<'_> {
         let Some(hold) = self.sale.hold_of(known).filter(|_| step == Move::Moves) else { return Ok((SeatOutcome::Done, true)) };
         let limit = hold.hard_limit(self.sale.terms.hold_ttl).plus(QUEUE_TIME);
         self.change_attempt(order, attempt, |attempt| {
-            (attempt.state, attempt.deadline) = (AttemptState::Queued, limit.max(attempt.deadline))
+            attempt.state = AttemptState::Queued;
+            attempt.deadline = limit.max(attempt.deadline);
         });
         Ok((SeatOutcome::Done, false))
     }
@@ -265,10 +266,12 @@ impl Transaction<'_> {
             hold.ended_at = steady;
             hold.order = Some(id);
         });
-        let (receipt, tax) = (self.next_receipt(), self.sale.terms.tax);
+        let receipt = self.next_receipt();
+        let tax = self.sale.terms.tax;
         let confirm = |order: &mut Order| {
             order.state = OrderState::Confirmed;
-            (order.receipt, order.tax) = (receipt, tax);
+            order.receipt = receipt;
+            order.tax = tax;
             order.revision = 1;
             order.confirmed_at = at;
             order.tickets = tickets.into();
@@ -314,7 +317,10 @@ impl Transaction<'_> {
         self.update_demand(hold.id, false);
         self.mark_bought(hold.user);
         let kept = if buyer == hold.user { count } else { 0 };
-        self.count_user(hold.user, |has| (has.held, has.owned) = (has.held.saturating_sub(count), has.owned.saturating_add(kept)));
+        self.count_user(hold.user, |has| {
+            has.held = has.held.saturating_sub(count);
+            has.owned = has.owned.saturating_add(kept);
+        });
         if kept == 0 {
             self.count_user(buyer, |has| has.owned = has.owned.saturating_add(count));
         }
@@ -328,7 +334,8 @@ impl Transaction<'_> {
         for (ordinal, ticket) in order.tickets.iter().enumerate() {
             records.push(Delivery::Ticket(self.sale.ticket_record(order, ordinal as u16, ticket)));
         }
-        let (buyer, confirmation) = (order.user, order.confirmation(self.sale.terms.currency));
+        let buyer = order.user;
+        let confirmation = order.confirmation(self.sale.terms.currency);
         self.emit_tickets(&records);
         self.deliver(buyer, records);
         Ok(SeatOutcome::Confirmed(confirmation))
@@ -341,7 +348,8 @@ impl Transaction<'_> {
         let mut tickets = Vec::with_capacity(hold.items.count() as usize);
         let mut sold = Vec::new();
         let subtotal = hold.subtotal();
-        let (mut quotes, mut shares) = (hold.quotes(), Shares::new(subtotal.saturating_sub(total), subtotal));
+        let mut quotes = hold.quotes();
+        let mut shares = Shares::new(subtotal.saturating_sub(total), subtotal);
         for item in hold.items.as_slice() {
             let level = match item.place {
                 TicketPlace::Seat(seat) => {

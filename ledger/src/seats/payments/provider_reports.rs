@@ -59,7 +59,8 @@ impl Transaction<'_> {
         let number = match order.disputes.iter().position(|known| &*known.id == dispute) {
             Some(number) if order.disputes[number].state >= state => return Ok((SeatOutcome::Done, true)),
             Some(number) => {
-                (order.disputes[number].state, order.disputes[number].amount) = (state, amount);
+                order.disputes[number].state = state;
+                order.disputes[number].amount = amount;
                 number
             }
             None => {
@@ -94,7 +95,9 @@ impl Transaction<'_> {
         let is_charged_back = order.state_by_refunds() == OrderState::ChargedBack && before.state != OrderState::ChargedBack;
         let concerns_buyer = !void.is_empty() || order.refunded != before.refunded || is_charged_back;
         let change = |stored: &mut Order| {
-            (stored.refunds, stored.disputes, stored.refunded) = (order.refunds, order.disputes, order.refunded);
+            stored.refunds = order.refunds;
+            stored.disputes = order.disputes;
+            stored.refunded = order.refunded;
             stored.state = stored.state_by_refunds();
         };
         if concerns_buyer {
@@ -123,8 +126,11 @@ fn merge(order: &mut Order, report: &RefundReport, at: Timestamp, void: &mut Vec
         match order.refunds.iter_mut().find(|known| Some(known.id) == report.refund && known.reference.is_empty()) {
             // The provider's amount counts. The refund may have shrunk or been refused while an earlier request was under way.
             Some(ours) => {
-                (ours.reference, ours.amount) = (report.reference.as_str().into(), report.amount);
-                (ours.state, ours.code, ours.owed) = (RefundState::Requested, Default::default(), 0);
+                ours.reference = report.reference.as_str().into();
+                ours.amount = report.amount;
+                ours.state = RefundState::Requested;
+                ours.code = Default::default();
+                ours.owed = 0;
             }
             None => return add(order, report, at, void),
         }
@@ -146,7 +152,8 @@ fn add(order: &mut Order, report: &RefundReport, at: Timestamp, void: &mut Vec<u
             Refund::new(id, report.amount, Actor::Provider, "refunded at the payment provider", at)
         }
     };
-    (refund.reference, refund.state) = (report.reference.as_str().into(), report.state);
+    refund.reference = report.reference.as_str().into();
+    refund.state = report.state;
     refund.tickets = order.valid_ordinals();
     refund.tickets.retain(|ordinal| report.tickets.contains(ordinal) && !void.contains(ordinal));
     void.extend(&refund.tickets);

@@ -54,7 +54,8 @@ impl Transaction<'_> {
     /// Voids tickets of a confirmed order, frees or blocks their seats, changes the order, and delivers the new records.
     pub(super) fn void(&mut self, id: OrderId, ordinals: &[u16], block: bool, change: impl FnOnce(&mut Order)) {
         let Some(order) = self.sale.orders.get(&id) else { return };
-        let (user, event) = (order.user, self.sale.id);
+        let user = order.user;
+        let event = self.sale.id;
         let places: Vec<TicketPlace> =
             ordinals.iter().filter_map(|&ordinal| order.tickets.get(usize::from(ordinal))).map(|one| one.place).collect();
         let allocation = order.promo.as_ref().and_then(|applied| applied.allocation);
@@ -116,7 +117,8 @@ impl Transaction<'_> {
         let backlog = self.schedule.backlog.range(from..).take_while(|next| next.0 == event);
         let next: Vec<OrderId> = backlog.take(limit as usize).map(|next| next.1).collect();
         for order in next {
-            let (refund, reason) = (refund_of_cancellation(order), "the event is cancelled");
+            let refund = refund_of_cancellation(order);
+            let reason = "the event is cancelled";
             self.refund(&RefundRequest {
                 order,
                 refund,
@@ -203,7 +205,8 @@ impl Transaction<'_> {
         let open: Vec<RefundId> = open.map(|refund| refund.id).collect();
         self.change_order(id, |order| {
             for refund in order.refunds.iter_mut().filter(|refund| open.contains(&refund.id)) {
-                (refund.state, refund.code) = (state, code.into());
+                refund.state = state;
+                refund.code = code.into();
             }
         });
         self.schedule_refunds(id);

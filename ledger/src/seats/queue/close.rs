@@ -44,7 +44,8 @@ impl Queue {
     }
 
     fn move_close(&mut self, closes_at: Timestamp, cause: CloseCause, at: Timestamp) {
-        (self.terms.closes_at, self.watched) = (closes_at, (at, 0));
+        self.terms.closes_at = closes_at;
+        self.watched = (at, 0);
         self.closes.push(CloseTime { at, joined: self.list.count(), closes_at, commitment: self.commitment.hash, cause });
     }
 }
@@ -55,7 +56,8 @@ impl Transaction<'_> {
         self.check_step_due(QueueStep::Watch)?;
         let now = self.now.clock;
         self.change_queue(|queue| {
-            let (gap, has_new_leader) = (now.since(queue.unwatched_since()), ![0, term].contains(&queue.watched.1));
+            let gap = now.since(queue.unwatched_since());
+            let has_new_leader = ![0, term].contains(&queue.watched.1);
             queue.watched = (now, term);
             let longest = if now >= queue.terms.closes_at { LAST_GAP } else { OUTAGE_GAP };
             if (gap > longest || (has_new_leader && gap > FAILOVER_GAP)) && queue.closes.len() <= MOVES_MAX {
@@ -67,7 +69,8 @@ impl Transaction<'_> {
     }
 
     pub(crate) fn postpone_close(&mut self, closes_at: Timestamp) -> Result<(), Rejection> {
-        let (queue, now) = (self.queue()?, self.now.clock);
+        let queue = self.queue()?;
+        let now = self.now.clock;
         if closes_at == queue.terms.closes_at {
             return Ok(());
         }
@@ -88,7 +91,8 @@ impl Transaction<'_> {
     }
 
     pub(crate) fn close_queue(&mut self) -> Decision {
-        let (queue, at) = (self.queue()?, self.now.clock);
+        let queue = self.queue()?;
+        let at = self.now.clock;
         if queue.closing.is_some() {
             return Ok((SeatOutcome::Done, true));
         }

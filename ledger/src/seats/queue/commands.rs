@@ -47,7 +47,8 @@ impl Transaction<'_> {
             QueueCommand::Control { action, .. } => self.control_queue(*action),
             QueueCommand::Restored { commitment, .. } => self.queue_restored(*commitment),
             QueueCommand::JoinWaitlist { user, position, quantity, max_price, bounds, person, mailbox, .. } => {
-                let (position, since) = (position.unwrap_or(NO_PLACE), self.now.steady);
+                let position = position.unwrap_or(NO_PLACE);
+                let since = self.now.steady;
                 self.join_waitlist(
                     Waiting { position, since, user: *user, quantity: *quantity, max_price: *max_price },
                     *person,
@@ -115,7 +116,8 @@ impl Transaction<'_> {
     fn join(&mut self, people: &[PersonId]) -> Decision {
         self.check_sale_not_over()?;
         let queue = self.queue()?;
-        let (first, early) = (queue.list.count(), queue.closing.is_none());
+        let first = queue.list.count();
+        let early = queue.closing.is_none();
         if first.saturating_add(people.len() as u64) > QUEUE_PEOPLE_MAX {
             return Err(wrong("the queue is full"));
         }
@@ -147,7 +149,8 @@ impl Transaction<'_> {
         if !self.queue()?.serves_waitlist() {
             self.defer_waitlist();
         }
-        let (crowd, now) = (self.sale.admission_inputs(self.queue()?, is_slow), self.now.steady);
+        let crowd = self.sale.admission_inputs(self.queue()?, is_slow);
+        let now = self.now.steady;
         self.change_queue(|queue| queue.admission.step(now, &queue.terms, &crowd));
         DONE
     }
@@ -169,7 +172,10 @@ impl Transaction<'_> {
         self.change_queue(|queue| match action {
             QueueAction::Pause => queue.is_paused = true,
             QueueAction::Resume => queue.is_paused = false,
-            QueueAction::Drain => (queue.is_paused, queue.admission.threshold) = (false, u64::MAX),
+            QueueAction::Drain => {
+                queue.is_paused = false;
+                queue.admission.threshold = u64::MAX;
+            }
             QueueAction::Remove => queue.is_removed = true,
             QueueAction::Bypass(person) => _ = queue.bypasses.insert(person),
             QueueAction::Change { active_max, rate_max, .. } => {
@@ -208,7 +214,8 @@ impl Transaction<'_> {
         if !queue.may_enter(person, number) {
             return Err(refused(QueueReason::NotYourTurn));
         }
-        let (is_bypass, is_proven) = (queue.bypasses.contains(person), queue.terms.is_strong(proof));
+        let is_bypass = queue.bypasses.contains(person);
+        let is_proven = queue.terms.is_strong(proof);
         let length = queue.terms.session_seconds().saturating_mul(if is_bypass { SESSIONS_MAX } else { 1 });
         let until = queue.admission.second.saturating_add(length);
         let entry = QueueEntry { user, number, until, is_bypass, is_proven, network, ..queue.new_entry(person) };
@@ -227,7 +234,9 @@ impl Transaction<'_> {
     /// moves to it, unless the previous account holds seats. Each move takes a second of the session, so nobody can add records forever.
     fn resume_session(&mut self, session: QueueSession, user: UserId, network: u32) -> Decision {
         let queue = self.queue()?;
-        let (joined, threshold, second) = (queue.list.count(), queue.admission.threshold, queue.admission.second);
+        let joined = queue.list.count();
+        let threshold = queue.admission.threshold;
+        let second = queue.admission.second;
         let moves = session.user != user && self.sale.user_count(session.user).held == 0;
         let last = queue.entry_of(session.user).map(|(number, last)| (number, *last));
         let Some((number, last)) = last.filter(|(_, last)| moves && last.until.saturating_sub(1) > second) else {

@@ -71,7 +71,8 @@ impl EventSale {
         let since = queue.admission.choosing_since(&queue.terms);
         let recent = (0..queue.entries.len() as u32).rev().map_while(|at| queue.entries.get(&at).filter(|entry| entry.second >= since));
         let holding = self.holding.iter().filter_map(|user| queue.last_entry_with(user));
-        let (choosing, free) = (recent.filter(|entry| !entry.has_held), self.free_for_admission(queue));
+        let choosing = recent.filter(|entry| !entry.has_held);
+        let free = self.free_for_admission(queue);
         let beyond_part = |networks: BTreeMap<u32, u32>, room: u32| {
             networks.values().map(|people| people.saturating_sub((room / NETWORK_PARTS).max(1))).sum()
         };
@@ -112,7 +113,8 @@ impl Transaction<'_> {
         holds.into_iter().for_each(|hold| self.end_hold(hold, HoldState::Revoked));
         for person in people {
             let queue = self.queue()?;
-            let (last, drawn) = (queue.last_entry(person).copied(), queue.position(person, 0).filter(|_| queue.early() > 0));
+            let last = queue.last_entry(person).copied();
+            let drawn = queue.position(person, 0).filter(|_| queue.early() > 0);
             let entry = QueueEntry { has_held: true, is_void: true, ..queue.new_entry(person) };
             if let Some(last) = last.filter(|last| queue.entry_of(last.user).is_some_and(|(_, entry)| entry.person == person)) {
                 self.mark_chosen(last.user);

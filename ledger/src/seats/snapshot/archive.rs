@@ -41,7 +41,8 @@ impl ArchiveCodec {
     /// # Errors
     /// A description of what is wrong with the result.
     pub fn encode(&self, sale: &EventSale) -> Result<EncodedEvent, String> {
-        let (kept, mut content) = (without_personal_data(sale), Vec::new());
+        let kept = without_personal_data(sale);
+        let mut content = Vec::new();
         let file_digest = kept.recount_digest().digest();
         let mut sink = |frame: &[u8]| {
             content.extend_from_slice(&(frame.len() as u32).to_be_bytes());

@@ -29,7 +29,9 @@ fn moved(number: u128, action: SaleAction) -> SeatCommand {
 }
 
 fn audited_commands() -> Vec<SeatCommand> {
-    let (event, seats, reason) = (EVENT, vec![SeatIndex(4)], "broken".to_string());
+    let event = EVENT;
+    let seats = vec![SeatIndex(4)];
+    let reason = "broken".to_string();
     let refund = PaymentCommand::Refund {
         request: request(303),
         event,

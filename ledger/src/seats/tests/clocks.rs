@@ -58,7 +58,8 @@ fn a_payment_keeps_its_time_and_a_repeated_request_its_reply() {
         let mut ledger = opened(terms());
         apply(&mut ledger, NINE, &hold(1, &[0, 1], &[]));
         apply(&mut ledger, NINE, &pay(1));
-        let (reference, action) = ("pi_1".into(), Some("https://bank/1".into()));
+        let reference = "pi_1".into();
+        let action = Some("https://bank/1".into());
         let note =
             PaymentCommand::Note { event: EVENT, order: order_id(1), attempt: attempt_id(1), reference, action, bank_time_ms: 600_000 };
         apply(&mut ledger, NINE, &SeatCommand::Payment(note));

@@ -12,7 +12,9 @@ use crate::model::tickets::Doors;
 const BUYER: UserId = UserId::new(5, Slot::new(10), 7);
 
 fn corrected_terms() -> SaleTerms {
-    let (name, gate_note, price) = ("Child".into(), "Check the age".into(), TypePrice::Percent(5000));
+    let name = "Child".into();
+    let gate_note = "Check the age".into();
+    let price = TypePrice::Percent(5000);
     let child = TicketType { name, price, per_order_max: Some(3), is_accompanied: true, gate_note, is_active: true };
     let flat = TicketType { name: "Flat".into(), price: TypePrice::Fixed(700), ..child.clone() };
     let refunds = RefundPolicy { who: RefundWho::Buyer, before_start: Some(Millis::from_mins(60)), ..RefundPolicy::default() };
@@ -28,19 +30,28 @@ fn in_person(mut hold: SeatCommand) -> SeatCommand {
 }
 
 fn corrections() -> Vec<SeatCommand> {
-    let (event, order, bounds) = (EVENT, order_id(1), HoldBounds::default());
+    let event = EVENT;
+    let order = order_id(1);
+    let bounds = HoldBounds::default();
     let types =
         |number, types| SeatCommand::SetTypes { request: request(410 + number), event, hold: hold_id(number), user: USER, types, bounds };
-    let (sale, ticket) = (InPerson { seller: USER, tender: Tender::Cash }, TicketId::of_order(order, 0));
+    let sale = InPerson { seller: USER, tender: Tender::Cash };
+    let ticket = TicketId::of_order(order, 0);
     let at_gate = |number, action| SeatCommand::Ticket { request: request(number), event, action };
     let scan = |nonce| {
-        let (claim, doors) = (Some(Claim { event, ticket, epoch: 0 }), Doors { open: Timestamp(0), close: Timestamp(u64::MAX) });
-        let (gate, direction, day_began, by, is_refused) = ("North".into(), Direction::In, Timestamp(5), Some(BUYER), false);
+        let claim = Some(Claim { event, ticket, epoch: 0 });
+        let doors = Doors { open: Timestamp(0), close: Timestamp(u64::MAX) };
+        let gate = "North".into();
+        let direction = Direction::In;
+        let day_began = Timestamp(5);
+        let by = Some(BUYER);
+        let is_refused = false;
         TicketAction::Scan(Scan { gate, nonce, direction, claim, doors, offline_at: None, by, day_began, is_by_hand: true, is_refused })
     };
     let promo = |number, action| SeatCommand::Promo { request: request(number), event, action };
     let code = |most| PromoTerms { discount: Discount::Fixed(5), tickets_max: Some(most), ..PromoTerms::default() };
-    let (level, reason) = (LevelIndex(0), String::from("typo"));
+    let level = LevelIndex(0);
+    let reason = String::from("typo");
     vec![
         SeatCommand::SetTerms { event, terms: corrected_terms(), start: Timestamp(1_790_000_000_000_000) },
         SeatCommand::SetCapacity { request: request(400), event, area: AreaIndex(0), capacity: 600 },

@@ -37,7 +37,8 @@ fn declined_offers_leave_no_address_and_only_live_ones_change_the_code() {
         act(300 + u128::from(ordinal), TicketAction::Offer { ticket: ticket(ordinal), user: USER, to: to.into(), is_silent: false })
     };
     let decline = |ordinal: u16| act(310 + u128::from(ordinal), TicketAction::Decline { ticket: ticket(ordinal), email: ADDRESS.into() });
-    let (mut ledger, later) = (sold(), 20 + OFFER_TTL.0 / 1000);
+    let mut ledger = sold();
+    let later = 20 + OFFER_TTL.0 / 1000;
     accept(&mut ledger, 10, 1, [offer(0, ADDRESS)]);
     let ack = SeatCommand::OutboxAck { acks: vec![(9, u64::MAX)] };
     accept(&mut ledger, later, 1, [offer(1, ADDRESS), offer(2, "bob@example.org"), ack]);

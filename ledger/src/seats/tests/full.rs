@@ -92,7 +92,8 @@ fn an_order_always_takes_another_refund_and_another_dispute() {
     let left = sale(&ledger).order(order).unwrap().order.refundable();
     assert!(matches!(refund(&mut ledger, 902, left, vec![]), SeatOutcome::Voided { refund, .. } if refund == left));
     for number in 0..=DISPUTES_MAX {
-        let (dispute, state) = (format!("dp_{number}"), DisputeState::Open);
+        let dispute = format!("dp_{number}");
+        let state = DisputeState::Open;
         let command = PaymentCommand::Dispute { event: EVENT, order, dispute, state, amount: 1, organiser: USER };
         assert_eq!(run(&mut ledger, &SeatCommand::Payment(command)), SeatOutcome::Done);
     }

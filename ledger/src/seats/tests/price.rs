@@ -37,7 +37,8 @@ fn reprice(level: u16, version: u32, from: u64) -> SeatCommand {
 
 /// Every kind of price change, on an event that is on sale.
 fn price_scenario() -> Vec<SeatCommand> {
-    let (event, order) = (EVENT, order_id(1));
+    let event = EVENT;
+    let order = order_id(1);
     vec![
         hold(1, &[0, 1], &[(0, 1)]),
         pay(1),

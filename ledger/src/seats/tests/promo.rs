@@ -10,7 +10,8 @@ fn promo(number: u128, action: PromoAction) -> SeatCommand {
 
 /// Every kind of promo code, and holds with them, on an event that is on sale.
 fn promo_scenario() -> Vec<SeatCommand> {
-    let (event, order) = (EVENT, order_id(1));
+    let event = EVENT;
+    let order = order_id(1);
     let create = |code: &str, terms| PromoAction::Create { code: code.to_string(), terms, currency: Currency::parse("EUR") };
     let full = PromoTerms {
         discount: Discount::Percent(1000),
@@ -64,7 +65,8 @@ fn ledger_with_promos() -> SeatLedger {
 
 #[test]
 fn codes_survive_encoding() {
-    let (ledger, refusal) = (ledger_with_promos(), Rejection::PromoRefused { reason: PromoReason::UsedUp });
+    let ledger = ledger_with_promos();
+    let refusal = Rejection::PromoRefused { reason: PromoReason::UsedUp };
     let outcomes = [SeatOutcome::Hold(ledger.hold(EVENT, hold_id(2)).unwrap()), SeatOutcome::Rejected(refusal)];
     check_round_trips("codes", &promo_scenario(), &outcomes, &ledger);
 }

@@ -27,7 +27,8 @@ fn queue_scenario() -> Vec<SeatCommand> {
         beacon: Some("drand quicknet".to_string()),
     };
     let control = |number, action| QueueCommand::Control { request: request(number), event, action, reason: "test".to_string() };
-    let (proof, origin) = (Identity::Account, Some(Origin::new(3, 4)));
+    let proof = Identity::Account;
+    let origin = Some(Origin::new(3, 4));
     let enter = |person, number, user| QueueCommand::Enter { event, person: PersonId(person), number, user, proof, origin };
     let other = UserId::new(5, Slot::new(10), 7);
     let commands = vec![
@@ -69,7 +70,8 @@ fn queues_survive_encoding() {
 /// 16 bytes for each person, and a few for the command.
 #[test]
 fn a_waiting_person_costs_little_log_and_no_state() {
-    let (mut ledger, mut digest) = (SeatLedger::default(), None);
+    let mut ledger = SeatLedger::default();
+    let mut digest = None;
     for (number, command) in (1_u64..).zip(scenario().into_iter().take(3).chain(queue_scenario().into_iter().take(1))) {
         ledger.apply(Timestamp(number), &command, &mut Vec::new());
     }
@@ -88,11 +90,13 @@ fn a_waiting_person_costs_little_log_and_no_state() {
 
 #[test]
 fn a_place_that_bought_seats_stays_used_after_a_later_session() {
-    let (event, person) = (EVENT, PersonId(1));
+    let event = EVENT;
+    let person = PersonId(1);
     let position = |has_bought: bool| {
         let mut ledger = ledger_with_queue();
         let bypass = QueueCommand::Control { request: request(305), event, action: QueueAction::Bypass(person), reason: "test".into() };
-        let (proof, origin) = (Identity::Account, None);
+        let proof = Identity::Account;
+        let origin = None;
         let enter = |number, user| QueueCommand::Enter { event, person, number, user: UserId::new(5, Slot::new(10), user), proof, origin };
         let queue = Arc::make_mut(Arc::make_mut(ledger.events.get_mut(&EVENT).unwrap()).queue.as_mut().unwrap());
         // The first session has ended. The second one moves to another account.
@@ -109,7 +113,8 @@ fn a_place_that_bought_seats_stays_used_after_a_later_session() {
 
 #[test]
 fn a_person_keeps_their_place_while_their_session_is_open() {
-    let (mut ledger, person) = (ledger_with_queue(), PersonId(1));
+    let mut ledger = ledger_with_queue();
+    let person = PersonId(1);
     let queue = Arc::make_mut(Arc::make_mut(ledger.events.get_mut(&EVENT).unwrap()).queue.as_mut().unwrap());
     assert_eq!(queue.place(person, &[0]), Some((0, queue.position(person, 0))));
     assert_eq!(queue.place(PersonId(6), &[5]), Some((5, Some(0))), "a bypass");

@@ -7,7 +7,9 @@ use crate::testing::season::Season;
 fn filled(dir: &Path, mib: u32, orders: u32) -> (OrderCache, ArchiveId, Arc<EventSale>) {
     let mut season = Season::new(orders * 3).unwrap();
     let event = season.sell(orders, 2..=3, 10).unwrap();
-    let (cache, file, sale) = (OrderCache::new(dir, mib), ArchiveId([7; 24]), season.seats.frozen(event).unwrap());
+    let cache = OrderCache::new(dir, mib);
+    let file = ArchiveId([7; 24]);
+    let sale = season.seats.frozen(event).unwrap();
     assert!(cache.lacks(file));
     cache.fill(file, &sale);
     (cache, file, sale)
@@ -30,7 +32,8 @@ fn orders_are_read_as_they_were_added_until_the_next_start() {
 fn a_damaged_row_or_a_panic_deletes_the_store() {
     let dir = tempfile::tempdir().unwrap();
     let (cache, file, sale) = filled(dir.path(), 64, 50);
-    let (order, store) = (sale.orders().next().unwrap().id, || cache.store.lock().clone().unwrap());
+    let order = sale.orders().next().unwrap().id;
+    let store = || cache.store.lock().clone().unwrap();
     store().db.insert(order.0.to_be_bytes(), [&[0; 24][..], &[253; 9]].concat()).unwrap();
     assert!(cache.get(order).is_none() && cache.lacks(file));
     cache.fill(file, &sale);

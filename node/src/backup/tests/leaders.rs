@@ -19,7 +19,8 @@ fn cluster(dir: &Path) -> Vec<Shop> {
         Tuning { log_segment_bytes: 8 << 10, log_reclaim_bytes: LOG_BYTES, backup_free_bytes_min: 0, is_backed_up: true, ..forgetful() };
     let start = |(node, listener): (u64, TcpListener)| {
         let shop = Shop::start(&dir.join(node.to_string()), node, members.clone(), Listen::Bound(listener), tuning.clone());
-        let (groups, catalog) = (shop.node.groups(), shop.catalog.clone());
+        let groups = shop.node.groups();
+        let catalog = shop.catalog.clone();
         tokio::spawn(async move {
             loop {
                 keep_log(&groups, catalog.read().backup_status());

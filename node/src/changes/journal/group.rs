@@ -224,7 +224,8 @@ pub fn read(journal: &Mutex<GroupJournal>, after: ChangeId, applied: u64, bytes_
                     return Err(forget(journal, after.group, part.from));
                 }
             };
-            let (index, mut row) = (found.row.index, found.row);
+            let index = found.row.index;
+            let mut row = found.row;
             if index == after.index {
                 row.changes.retain(|(number, _)| *number > after.number);
             }

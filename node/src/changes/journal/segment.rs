@@ -57,11 +57,13 @@ impl Segment {
     /// Opens the last file: reads all rows, and cuts off one that a crash left incomplete.
     pub fn open_last(path: PathBuf, from: u64) -> io::Result<Self> {
         let mut segment = Self::open(path, from, from)?;
-        let (mut reader, whole) = (Reader::new(Arc::clone(&segment.file), 0, segment.bytes), segment.bytes);
+        let mut reader = Reader::new(Arc::clone(&segment.file), 0, segment.bytes);
+        let whole = segment.bytes;
         segment.bytes = 0;
         while let Some(found) = reader.next().ok().flatten().filter(|found| found.row.index > segment.last) {
             segment.hint(segment.last, found.begins);
-            (segment.last, segment.bytes) = (found.row.index, found.ends);
+            segment.last = found.row.index;
+            segment.bytes = found.ends;
         }
         if segment.bytes < whole {
             segment.file.set_len(segment.bytes)?;

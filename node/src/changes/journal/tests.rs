@@ -37,7 +37,8 @@ fn at(index: u64, number: u32) -> ChangeId {
 
 /// Reads all changes after a position, in small batches.
 fn read(journal: &Journal, after: ChangeId) -> Result<Vec<u64>, Gone> {
-    let (mut place, mut found) = (after, Vec::new());
+    let mut place = after;
+    let mut found = Vec::new();
     loop {
         let batch = journal.read(place, 0, 1000)?;
         for row in &batch.rows {

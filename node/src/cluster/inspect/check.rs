@@ -95,7 +95,8 @@ pub fn delivered() -> Finding {
 
 /// Every ticket and order of an event group.
 pub fn expected(ledger: &SeatLedger) -> Vec<Expected> {
-    let (waiting, mut all) = (OutboxRecords::of(ledger), Vec::new());
+    let waiting = OutboxRecords::of(ledger);
+    let mut all = Vec::new();
     for sale in ledger.events() {
         let event = sale.id();
         all.extend(tickets_of(sale).map(|TicketRecord { user, id, epoch, .. }| Expected {

@@ -302,7 +302,9 @@ mod tests {
 
     #[test]
     fn commands_are_named_with_their_ids() {
-        let (event, hold, user) = (EventId(1), HoldId(2), UserId(3));
+        let event = EventId(1);
+        let hold = HoldId(2);
+        let user = UserId(3);
         let choice = Choice::Best { quantity: 2, section: None, max_price: None, split: false, accessible: false };
         let held = SeatCommand::Hold {
             request: REQUEST,

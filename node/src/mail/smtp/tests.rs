@@ -12,7 +12,8 @@ type Inbox = Arc<Mutex<Vec<String>>>;
 
 /// A mailer that logs in, and the lines that its server has received. The server gives `reply` to the command that starts with `refused`.
 async fn mailer(query: &str, refused: &'static str, reply: &'static str) -> (SmtpMailer, Inbox) {
-    let (listener, inbox) = (TcpListener::bind("127.0.0.1:0").await.unwrap(), Inbox::default());
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let inbox = Inbox::default();
     let password = tempfile::NamedTempFile::new().unwrap();
     let config = Mail {
         smtp: Some(format!("smtp://{}{query}", listener.local_addr().unwrap())),
@@ -24,7 +25,9 @@ async fn mailer(query: &str, refused: &'static str, reply: &'static str) -> (Smt
     let lines = Arc::clone(&inbox);
     tokio::spawn(async move {
         while let Ok((stream, _)) = listener.accept().await {
-            let (mut stream, mut line, mut is_data) = (BufReader::new(stream), String::new(), false);
+            let mut stream = BufReader::new(stream);
+            let mut line = String::new();
+            let mut is_data = false;
             let mut response = "220 ready\r\n";
             while stream.write_all(response.as_bytes()).await.is_ok() && stream.read_line(&mut line).await.is_ok_and(|read| read > 0) {
                 response = match line.trim_end() {

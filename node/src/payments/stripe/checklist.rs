@@ -101,7 +101,8 @@ impl Checklist {
     async fn pay(&self, method: &str) -> Result<(Charge, ProviderAttempt)> {
         let method = created_id(self.stripe.wire.post("/v1/test_helpers/confirmation_tokens", None, &[("payment_method", method)]).await?)?;
         let origin = Origin { attempt: AttemptId(entropy()), order: OrderId(entropy()), event: EventId(entropy()) };
-        let (event_name, email) = ("boxoffice check".into(), Some("buyer@example.com".into()));
+        let event_name = "boxoffice check".into();
+        let email = Some("buyer@example.com".into());
         let charge = Charge { origin, total: self.total, method, begun_s: 0, event_name, email };
         let attempt = self.authorize(&charge).await?;
         ensure!(!attempt.1.is_empty(), "Stripe created no payment: {:?}", attempt.0);
@@ -130,7 +131,8 @@ impl Checklist {
         self.record("a repeated key returns the first refund", matches!(sent[0], Refunding::Created(_)) && sent[0] == sent[1], &sent);
         let listed = self.stripe.refunds(reference).await?;
         self.record("the list has the refund, with its metadata", matches!(&listed[..], [one] if one.refund == Some(refund.id)), &listed);
-        let (status, amount) = (self.stripe.payment(reference).await?.map(|payment| payment.status), self.total.amount);
+        let status = self.stripe.payment(reference).await?.map(|payment| payment.status);
+        let amount = self.total.amount;
         self.record("the charge counts the refund", status == Some(Captured { amount, refunded: amount }), &status);
         let excess = self.stripe.refund(&NewRefund { id: RefundId(entropy()), ..refund }).await?;
         self.record("refunds cannot exceed the payment", matches!(excess, Refunding::Refused(_)), &excess);

@@ -84,7 +84,8 @@ fn short(code: &str) -> String {
 
 /// Why a payment failed. An error counts as the buyer's only if it is known to be; see [`ProviderStatus::Declined`].
 pub fn failure_code(error: &Value) -> String {
-    let (code, general) = (code(error), error["code"].as_str().unwrap_or_default());
+    let code = code(error);
+    let general = error["code"].as_str().unwrap_or_default();
     if OUR_ERRORS.contains(&code.as_str()) {
         failure::PROVIDER_ERROR.into()
     } else if error["type"] == "card_error" || error["decline_code"].is_string() || BUYERS_ERRORS.contains(&general) {

@@ -131,7 +131,9 @@ fn receive(body: &[u8], secret: &[u8]) -> Result<Option<ProviderEvent>, Refused>
 /// The event of a signed message about an object of 700 cents.
 fn event(kind: &str, more: Value) -> Option<ProviderEvent> {
     let mut object = intent("requires_capture", more);
-    (object["object"], object["amount"], object["payment_intent"]) = (kind.into(), 700.into(), "pi_2".into());
+    object["object"] = kind.into();
+    object["amount"] = 700.into();
+    object["payment_intent"] = "pi_2".into();
     receive(json!({"id": "evt_1", "data": {"object": object}}).to_string().as_bytes(), b"whsec_1").unwrap()
 }
 

@@ -133,7 +133,8 @@ impl Wire {
 
     /// Logs and counts an error that only the operator can correct.
     pub fn record_account_error(&self, path: &str, error: &Value) {
-        let (code, reason) = (reading::code(error), error["message"].as_str().unwrap_or_default());
+        let code = reading::code(error);
+        let reason = error["message"].as_str().unwrap_or_default();
         tracing::error!(path, code, reason, "the payment provider refuses our requests: check the account and the section [payment]");
         let mut requests = self.requests.lock();
         requests.account_errors += 1;
@@ -159,7 +160,8 @@ impl Wire {
 
     async fn send_in_turn(&self, path: &str, request: reqwest::RequestBuilder) -> Result<ApiResponse, NoResponse> {
         let request = request.headers(self.headers.clone()).build().map_err(|_| NoResponse)?;
-        let (endpoint, is_read) = (endpoint(request.method().as_str(), path), request.method().is_safe());
+        let endpoint = endpoint(request.method().as_str(), path);
+        let is_read = request.method().is_safe();
         let is_new_payment = !is_read && path == INTENTS;
         for _ in 0..if is_new_payment { 1 } else { TRIES_MAX } {
             if !is_new_payment {

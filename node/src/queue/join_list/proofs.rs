@@ -51,7 +51,8 @@ impl Blocks {
 
     /// See [`super::JoinLists::proof`].
     pub fn proof(&self, event: EventId, list: &JoinList, tree: &Tree, number: u64, count: u64) -> io::Result<(PersonId, Vec<Hash>)> {
-        let (tile, place) = (number / TILE, number % BLOCK);
+        let tile = number / TILE;
+        let place = number % BLOCK;
         let first = number - place;
         let ids = list.read(first, count.saturating_sub(first).min(BLOCK))?;
         let person = *ids.get(place as usize).ok_or(io::ErrorKind::UnexpectedEof)?;
@@ -67,7 +68,8 @@ impl Blocks {
 
     /// The roots of the blocks in a tile of the list of the first `count` people. The ledger's tree can have more.
     fn of_tile(&self, event: EventId, list: &JoinList, tree: &Tree, tile: u64, count: u64) -> io::Result<Vec<Hash>> {
-        let (mut blocks, len) = (self.check(event, list, tree, tile)?, tile_len(tile, count));
+        let mut blocks = self.check(event, list, tree, tile)?;
+        let len = tile_len(tile, count);
         if len < tile_len(tile, tree.count()) {
             blocks.truncate((len / BLOCK) as usize);
             let rest = list.read(tile * TILE + len / BLOCK * BLOCK, len % BLOCK)?;

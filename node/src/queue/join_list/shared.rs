@@ -49,7 +49,8 @@ impl Blobs for SharedFiles {
         let list = self.lists.get(event);
         let ids = blocking(move || list.tile(tile, list.count())).await.ok()?;
         let bytes = Bytes::from(pack(&ids));
-        let (begin, end) = (offset.min(bytes.len() as u64), offset.saturating_add(bytes_max.into()).min(bytes.len() as u64));
+        let begin = offset.min(bytes.len() as u64);
+        let end = offset.saturating_add(bytes_max.into()).min(bytes.len() as u64);
         Some(Piece { total: bytes.len() as u64, data: bytes.slice(begin as usize..end as usize) })
     }
 

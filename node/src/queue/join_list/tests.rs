@@ -51,11 +51,14 @@ fn people_are_found_before_and_after_they_are_written() {
 
 #[test]
 fn after_a_start_the_list_is_checked_and_wrong_tiles_are_replaced() {
-    let (dir, count) = (tempfile::tempdir().unwrap(), TILE + 5);
-    let (there, here) = (JoinLists::new(&dir.path().join("there")), JoinLists::new(&dir.path().join("here")));
+    let dir = tempfile::tempdir().unwrap();
+    let count = TILE + 5;
+    let there = JoinLists::new(&dir.path().join("there"));
+    let here = JoinLists::new(&dir.path().join("here"));
     there.add(GROUP, EVENT, 0, &people(0..count));
     // This node got a snapshot with the first tile and the rest, but has only seen who joined after it.
-    let (tree, list) = (tree(count), here.open(GROUP, EVENT, count));
+    let tree = tree(count);
+    let list = here.open(GROUP, EVENT, count);
     here.add(GROUP, EVENT, count, &people(count..count + 9));
     assert_eq!((list.numbers(person(3)), list.numbers(person(count))), (None, None));
     for tile in 0..2 {
@@ -92,7 +95,8 @@ fn nobody_loses_their_place_because_the_file_cannot_be_read() {
 fn without_a_part_that_no_node_has_people_can_join_again() {
     let dir = tempfile::tempdir().unwrap();
     let lists = JoinLists::new(dir.path());
-    let (tree, list) = (tree(TILE + 5), lists.open(GROUP, EVENT, TILE + 5));
+    let tree = tree(TILE + 5);
+    let list = lists.open(GROUP, EVENT, TILE + 5);
     assert!(list.put_tile(1, &tree, &pack(&people(TILE..TILE + 5))).unwrap());
     assert!(!list.has_tile(0, &tree));
     list.complete(TILE + 5, BTreeSet::from([0])).unwrap();
@@ -117,9 +121,11 @@ fn apply_can_be_behind_the_state_with_which_a_list_was_opened() {
 fn a_proof_leads_to_the_root_of_an_earlier_list_too() {
     let dir = tempfile::tempdir().unwrap();
     let lists = JoinLists::new(dir.path());
-    let (early, all) = (TILE + 300, TILE + 700);
+    let early = TILE + 300;
+    let all = TILE + 700;
     lists.add(GROUP, EVENT, 0, &people(0..all));
-    let (now, then) = (tree(all), tree(early));
+    let now = tree(all);
+    let then = tree(early);
     for (number, count, tree) in [(0, early, &then), (TILE + 299, early, &then), (TILE - 1, all, &now), (TILE + 699, all, &now)] {
         let (found, path) = lists.proof(EVENT, &now, number, count).unwrap();
         assert_eq!((found, root_by_path(leaf(found), number, count, &path)), (person(number), Some(tree.root())), "{number} of {count}");
@@ -132,7 +138,8 @@ fn a_list_from_a_backup_is_checked_like_all_others() {
     let dir = tempfile::tempdir().unwrap();
     let lists = JoinLists::new(dir.path());
     lists.restore(EVENT, &pack(&people(0..10))).unwrap();
-    let (list, tree) = (lists.open(GROUP, EVENT, 10), tree(10));
+    let list = lists.open(GROUP, EVENT, 10);
+    let tree = tree(10);
     assert!(list.has_tile(0, &tree) && list.numbers(person(4)).is_none());
     list.complete(10, BTreeSet::new()).unwrap();
     assert_eq!(list.numbers(person(4)), Some(vec![4]));
@@ -143,8 +150,10 @@ fn clients_get_only_tiles_that_match_the_ledger() {
     let dir = tempfile::tempdir().unwrap();
     let lists = JoinLists::new(dir.path());
     lists.add(GROUP, EVENT, 0, &people(0..TILE + 300));
-    let (mut tree, list) = (tree(TILE + 300), lists.get(EVENT));
-    let (first, second) = (lists.tile(EVENT, &tree, 0).unwrap(), lists.tile(EVENT, &tree, 1).unwrap());
+    let mut tree = tree(TILE + 300);
+    let list = lists.get(EVENT);
+    let first = lists.tile(EVENT, &tree, 0).unwrap();
+    let second = lists.tile(EVENT, &tree, 1).unwrap();
     assert!(first == pack(&people(0..TILE)) && second == pack(&people(TILE..TILE + 300)));
     assert_eq!(lists.tile(EVENT, &tree, 0).unwrap().as_ptr(), first.as_ptr(), "all clients get the same bytes");
 

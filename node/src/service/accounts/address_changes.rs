@@ -114,7 +114,8 @@ impl Service {
 
     /// Reserves the new address and switches to it. Abandons the change if the address is taken.
     async fn take_address(&self, cx: Context, user: UserId, email: String, change: u32) -> BackendResult<()> {
-        let (there, here) = (self.user_slot_group(new_id::slot_of_email(&email)), self.user_group(user));
+        let there = self.user_slot_group(new_id::slot_of_email(&email));
+        let here = self.user_group(user);
         let reserve = EmailCommand::Reserve { email: email.clone(), change };
         let mut reserved = self.email_step(cx, there, user, reserve.clone()).await?;
         if is_taken(&reserved) && self.free_if_stale(cx, &email).await? {

@@ -71,7 +71,8 @@ impl Service {
     pub(super) async fn checked_account(&self, cx: Context, email: &str, password: String, device: Option<&str>) -> BackendResult<Account> {
         let found = self.account_at(cx, email).await?;
         let group = self.user_slot_group(new_id::slot_of_email(email));
-        let (owner, check) = (found.as_ref(), self.with_password(found.clone(), password));
+        let owner = found.as_ref();
+        let check = self.with_password(found.clone(), password);
         match owner.filter(|account| self.knows_device(account.id, account.version, device)) {
             Some(account) => self.count_if_wrong(cx, group, &format!("device {}", account.id), owner, check.await).await,
             None => self.throttled(cx, group, email, owner, check).await,

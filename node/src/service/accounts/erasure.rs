@@ -151,14 +151,16 @@ impl Service {
     async fn has_coming_tickets(&self, cx: Context, user: UserId) -> BackendResult<bool> {
         let tickets = self.ask_user(linearizable(cx), user).tickets_of(user, usize::MAX).await?.value;
         let events: BTreeSet<EventId> = tickets.iter().filter(|ticket| !ticket.void && !ticket.moved).map(|ticket| ticket.event).collect();
-        let (catalog, now) = (self.replicas.catalog.read(), self.clock());
+        let catalog = self.replicas.catalog.read();
+        let now = self.clock();
         let mut events = events.into_iter().filter_map(|event| catalog.event(event));
         Ok(events.any(|event| event.status == EventStatus::Cancelled || closes_at(event) > now))
     }
 
     /// A user's orders for which `fits` is true, of the events in memory.
     async fn orders_where(&self, cx: Context, user: UserId, fits: impl Fn(&Order) -> bool) -> BackendResult<Vec<(EventId, OrderId)>> {
-        let (cx, mut found) = (linearizable(cx), Vec::new());
+        let cx = linearizable(cx);
+        let mut found = Vec::new();
         for (group, orders) in by_group(self.ask_user(cx, user).orders_of(user).await?.value, |(event, _)| self.event_group(*event)) {
             let orders = self.ask(cx, group).orders_in_memory(orders).await?.value;
             found.extend(orders.iter().filter(|(_, order)| fits(order)).map(|(event, order)| (*event, order.id)));
@@ -182,7 +184,8 @@ impl Service {
         if account.role == Role::Guest {
             return Ok(());
         }
-        let (email, is_confirmed) = (account.email.to_string(), account.email_confirmed);
+        let email = account.email.to_string();
+        let is_confirmed = account.email_confirmed;
         let command = ErasureCommand::ForgetAddress { email: email.clone(), is_confirmed };
         let command = AccountCommand::Erasure { user: account.id, command };
         try_join_all(self.counts.user_groups().map(|group| self.write_after_reads::<AccountLedger>(cx, group, &command))).await?;

@@ -58,7 +58,8 @@ pub async fn erase_guests(service: Arc<Service>, group: GroupId) {
 
 async fn erase_due_guests(service: &Arc<Service>, group: GroupId) -> BackendResult<()> {
     service.barrier(context(), CATALOG).await?;
-    let (frozen, shared) = (AccountLedger::clone(&service.account_ledger(group)?.read()), Arc::clone(service));
+    let frozen = AccountLedger::clone(&service.account_ledger(group)?.read());
+    let shared = Arc::clone(service);
     let search = move || Ok(frozen.buying_guests().filter(|(_, events)| is_due(&shared, events)).map(|(user, _)| user).collect());
     let due: Vec<UserId> = blocking(search).await.map_err(|_| Failure::Unknown)?;
     let mut erased = 0_u64;
@@ -83,6 +84,7 @@ async fn erase_due_guests(service: &Arc<Service>, group: GroupId) -> BackendResu
 
 /// Whether all of a guest's events are over for long enough.
 fn is_due(service: &Service, events: &[EventId]) -> bool {
-    let (catalog, now) = (service.replicas.catalog.read(), service.retention_clock());
+    let catalog = service.replicas.catalog.read();
+    let now = service.retention_clock();
     events.iter().all(|&event| catalog.event(event).is_some_and(|event| closes_at(event).plus(service.accounts.guests_kept_for) <= now))
 }

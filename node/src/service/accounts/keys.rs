@@ -61,7 +61,9 @@ impl Service {
     /// The account and the scopes of a key. Finds keys that another node has just created, too.
     pub(super) async fn key_holder(&self, cx: Context, text: &str) -> BackendResult<Option<(Caller, Scopes)>> {
         let Some(named) = self.credentials.read(Kind::Key, text) else { return Ok(None) };
-        let (user, secret, now) = (named.user, self.credentials.hash(text), self.clock());
+        let user = named.user;
+        let secret = self.credentials.hash(text);
+        let now = self.clock();
         let select = |account: Account, applied: Now| {
             let key = account.key(secret, now.max(applied.clock)).filter(|_| account.erasure.is_none())?;
             Some((Caller { user, role: self.account_view(&account).rights() }, key.scopes))

@@ -71,9 +71,11 @@ impl Service {
     /// Exchanges a refresh token for the next one.
     pub(super) async fn refresh_session(&self, cx: Context, token: &str) -> BackendResult<OpenedSession> {
         let named = self.credentials.read(Kind::Refresh, token).ok_or(Failure::LoggedOut)?;
-        let (user, session) = (named.user, SessionId(named.object));
+        let user = named.user;
+        let session = SessionId(named.object);
         let refresh_token = self.credentials.next(named, token);
-        let (old, new) = (self.credentials.hash(token), self.credentials.hash(&refresh_token));
+        let old = self.credentials.hash(token);
+        let new = self.credentials.hash(&refresh_token);
         let command = AccountCommand::Session { user, command: SessionCommand::Rotate { session, old, new } };
         let applied = match self.write_account(cx, user, &command).await {
             Err(failure @ Failure::NoQuorum(_)) => return self.continue_session(cx, user, session, token).await.ok_or(failure),

@@ -39,7 +39,8 @@ impl SecondFactors for Service {
 impl Service {
     /// The time step of a code, which may be one step early or late. Wrong codes count as guesses, on known devices too.
     pub(super) async fn check_code(&self, cx: Context, account: &Account, seed: u64, code: &str) -> BackendResult<u64> {
-        let (generator, code) = (self.generator(account, seed)?, code.replace(' ', ""));
+        let generator = self.generator(account, seed)?;
+        let code = code.replace(' ', "");
         let check = async { generator.check(&code, self.clock().as_millis() / 1000).ok_or(Failure::WrongCode) };
         self.throttled(cx, self.user_group(account.id), &format!("code {} {seed}", account.id), Some(account), check).await
     }

@@ -45,7 +45,8 @@ impl Service {
         let user = UserId::new(new_id::now_ms(), slot, new_id::entropy());
         // Hash the password even if the address is taken, so that the response time does not reveal it.
         let password_hash = self.accounts.passwords.hash(new.password).await?;
-        let (email, name) = (new.email, new.name);
+        let email = new.email;
+        let name = new.name;
         let role = Role::Customer;
         let command = AccountCommand::Register { request, user, email: email.clone(), name: name.clone(), password_hash, role };
         let mut applied = self.write_account(cx, user, &command).await?;

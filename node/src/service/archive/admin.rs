@@ -50,7 +50,8 @@ impl ArchiveAdmin for Service {
     }
 
     async fn check_archive(&self, repair: bool, after: Option<EventId>) -> BackendResult<ArchiveCheck> {
-        let (all, begun) = (self.all_stubs(), Instant::now());
+        let all = self.all_stubs();
+        let begun = Instant::now();
         // The order of `all_stubs`.
         let place = |event: EventId| (self.event_group(event), event.slot(), event);
         let rest = all.iter().flat_map(Stubs::all).filter(|stub| after.is_none_or(|after| place(stub.event) > place(after)));
@@ -126,7 +127,8 @@ impl Service {
     }
 
     pub fn of_archive(&self) -> Vec<Metric> {
-        let (counters, cache) = (&self.archive.files.counters, &self.archive.files.orders);
+        let counters = &self.archive.files.counters;
+        let cache = &self.archive.files.orders;
         let missing = self.missing_files().into_iter().filter(|listed| listed.is_needed).count();
         vec![
             Metric::gauge("archive_events", "Events that are archived", archived_count(&self.all_stubs()) as f64),

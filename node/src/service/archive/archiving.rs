@@ -45,7 +45,8 @@ impl Service {
     /// The events of a group that should be archived now, if they are settled.
     pub fn due_for_archive(&self, group: GroupId) -> Vec<EventId> {
         let Some(replica) = self.replicas.events.get(&group) else { return Vec::new() };
-        let (now, after) = (self.clock(), Millis::from_mins(u64::from(self.archive.after_days) * 24 * 60));
+        let now = self.clock();
+        let after = Millis::from_mins(u64::from(self.archive.after_days) * 24 * 60);
         let in_memory: Vec<(EventId, bool)> = {
             let ledger = replica.read();
             let is_just_back = |id| ledger.stubs().get(id).is_some_and(|stub| now < stub.recalled_at.plus(after.max(RECALLED_FOR_MIN)));
@@ -86,7 +87,8 @@ impl Service {
     /// # Errors
     /// `Rejected` with the reason if the event is not ready. `NotReady` if a replica did not store the file; the event stays in memory.
     pub(super) async fn archive_event(&self, cx: Context, event: EventId) -> BackendResult<Revision> {
-        let (group, seats) = (self.event_group(event), self.seats(event)?);
+        let group = self.event_group(event);
+        let seats = self.seats(event)?;
         self.barrier(cx, CATALOG).await?;
         let (revision, _) = self.barrier(cx, group).await?;
         let (sale, codec, fences, at) = {
@@ -99,7 +101,8 @@ impl Service {
         // After `fences`: a replica that is not in this list has a later fence, which refuses the command.
         let replicas = self.other_replicas(group);
         self.check_finished(&sale).or_else(|rejection| refused(rejection, revision, false))?;
-        let (files, at) = (self.archive.files.files.clone(), at.max(self.clock()));
+        let files = self.archive.files.files.clone();
+        let at = at.max(self.clock());
         let written = blocking(move || match sale.check_settled(at) {
             Ok(()) => write_file(&sale, &codec, &files).map(Ok),
             Err(rejection) => Ok(Err(rejection)),
@@ -123,7 +126,8 @@ impl Service {
     }
 
     fn check_finished(&self, sale: &EventSale) -> Result<(), Rejection> {
-        let (catalog, now) = (self.replicas.catalog.read(), self.clock());
+        let catalog = self.replicas.catalog.read();
+        let now = self.clock();
         let detail = match catalog.event(sale.id()).filter(|event| event.provisioned) {
             None => "the event's sale is still being set up".to_owned(),
             Some(event) if is_running(event, now) => {
@@ -150,9 +154,11 @@ impl Service {
     }
 
     async fn send_pieces(&self, cx: Context, event: EventId) -> BackendResult<Revision> {
-        let (group, seats) = (self.event_group(event), self.seats(event)?);
+        let group = self.event_group(event);
+        let seats = self.seats(event)?;
         let _turn = self.archive.recalling[event.0 as usize % self.archive.recalling.len()].lock().await;
-        let (mut loaded, mut content) = (None, Vec::new());
+        let mut loaded = None;
+        let mut content = Vec::new();
         loop {
             let (revision, _) = self.barrier(cx, group).await?;
             let next = {

@@ -60,7 +60,8 @@ impl Lost {
     }
 
     fn view(self) -> LostPayment {
-        let (outstanding, ProviderPayment { origin, reference, total, email, .. }) = (self.outstanding(), self.0);
+        let outstanding = self.outstanding();
+        let ProviderPayment { origin, reference, total, email, .. } = self.0;
         LostPayment {
             provider_id: reference,
             order: Text(origin.order),
@@ -122,7 +123,8 @@ impl Service {
         for group in self.counts.all() {
             self.ask(linearizable(context_of_system()), group).position().await.map_err(|_| "a group has no quorum")?;
         }
-        let (cx, mut asked) = (Context { deadline: Instant::now() + GROUP_TIME, ..linearizable(context_of_system()) }, 0);
+        let cx = Context { deadline: Instant::now() + GROUP_TIME, ..linearizable(context_of_system()) };
+        let mut asked = 0;
         for open in join_all(self.counts.event_groups().map(|group| self.ask(cx, group).reconcile_all())).await {
             let open = open.map_err(|_| "a group has no quorum")?.value;
             asked += open.ok_or("the payment provider does not respond to queries about open payments")?;
@@ -133,7 +135,8 @@ impl Service {
             }
             return Ok(Settled::default());
         }
-        let (mut settled, mut after) = (Settled { asked, returned: 0 }, None);
+        let mut settled = Settled { asked, returned: 0 };
+        let mut after = None;
         loop {
             let found = self.lost_on_page(recovery, after.as_deref()).await;
             let (count, page) = found.map_err(|NoResponse| "the payment provider does not list its payments")?;
@@ -176,10 +179,12 @@ impl Service {
 
     /// Also mails a buyer who has her money back: an earlier restore may have been discarded between its refund and its e-mail.
     async fn return_money(&self, lost: Lost) -> Result<(), NoResponse> {
-        let (amount, ProviderPayment { origin, reference, status, total, email, .. }) = (lost.outstanding(), lost.0);
+        let amount = lost.outstanding();
+        let ProviderPayment { origin, reference, status, total, email, .. } = lost.0;
         if let Some(email) = email.filter(|_| matches!(status, ProviderStatus::Authorized { .. } | ProviderStatus::Captured { .. })) {
             let order = LostOrder { id: origin.order, event: origin.event, total: total.amount, currency: total.currency };
-            let (group, request) = (self.user_slot_group(new_id::slot_of_email(&email)), new_id::request(b"lost order", order.id.0, &[]));
+            let group = self.user_slot_group(new_id::slot_of_email(&email));
+            let request = new_id::request(b"lost order", order.id.0, &[]);
             let command = AccountCommand::OrderLost { request, email, order };
             self.write::<AccountLedger>(context_of_system(), group, &command).await.map_err(|_| NoResponse)?;
         }

@@ -62,7 +62,8 @@ impl Backups for Service {
     async fn backups(&self, cx: Context) -> BackendResult<Read<BackupStatus>> {
         let Read { value: backup_status, revision, age_ms } =
             self.read(cx, &self.replicas.catalog, |catalog| catalog.backup_status().clone()).await?;
-        let (config, now) = (&self.backup.config, self.backup.status.now());
+        let config = &self.backup.config;
+        let now = self.backup.status.now();
         let every_us = u64::from(config.interval_hours) * 3_600_000_000;
         let last_at = backup_status.last.as_ref().map(|last| last.started_at);
         let value = BackupStatus {
@@ -106,7 +107,8 @@ impl Service {
     /// # Errors
     /// When this node belongs to no cluster.
     pub(super) fn about_backups(&self) -> anyhow::Result<ClusterInfo> {
-        let (cluster_id, secret) = (self.check_bootstrapped().map_err(anyhow::Error::msg)?, self.backup.secret.to_vec());
+        let cluster_id = self.check_bootstrapped().map_err(anyhow::Error::msg)?;
+        let secret = self.backup.secret.to_vec();
         let incarnation = self.groups.get(&CATALOG).map_or(0, boxoffice_raft::group::Group::incarnation);
         Ok(ClusterInfo { cluster: self.cluster.name().clone(), cluster_id, secret, incarnation, counts: self.counts })
     }
@@ -122,7 +124,8 @@ impl Service {
     /// # Errors
     /// When a group has no quorum.
     pub(super) async fn cut_for_backup(self: &Arc<Self>) -> anyhow::Result<Cut> {
-        let (until_us, cx) = (self.clock().0, linearizable(context_of_system()));
+        let until_us = self.clock().0;
+        let cx = linearizable(context_of_system());
         let mut groups = BTreeMap::new();
         for group in self.counts.all() {
             if boxoffice_raft::testing::planted::has("backup-without-group") && !self.has_group(group) {

@@ -89,7 +89,8 @@ async fn watch_dir(service: &Service) {
         let paths = (dir.clone(), jobs.data_dir.clone());
         let claim_disk = move || disk::claim(&paths.0, &paths.1, cluster_id).map(|()| disk::is_own(&paths.0, &paths.1));
         let Ok(found) = tokio::task::spawn_blocking(claim_disk).await else { continue };
-        let (is_own, failure) = (matches!(found, Ok(true)), found.err().map(|error| format!("{error:#}")));
+        let is_own = matches!(found, Ok(true));
+        let failure = found.err().map(|error| format!("{error:#}"));
         let before = jobs.status.now();
         if let Some(error) = failure.as_ref().filter(|_| before.dir_failure.is_none()) {
             tracing::error!(error, "backup directory not usable");
@@ -97,7 +98,10 @@ async fn watch_dir(service: &Service) {
         if is_own && !before.is_dir_on_local_disk {
             tracing::warn!(dir = %dir.display(), "backups are on this node's own disk and would be lost with it: mount another");
         }
-        jobs.status.change(|now| (now.dir_failure, now.is_dir_on_local_disk) = (failure, is_own));
+        jobs.status.change(|now| {
+            now.dir_failure = failure;
+            now.is_dir_on_local_disk = is_own;
+        });
     }
 }
 
@@ -167,13 +171,19 @@ fn keep_log(service: &Service) {
 
 /// Resets the status when this node stops making backups.
 fn reset_status(service: &Service) {
-    service.backup.status.change(|now| (now.since_us, now.chain, now.running, now.failure) = (None, None, None, None));
+    service.backup.status.change(|now| {
+        now.since_us = None;
+        now.chain = None;
+        now.running = None;
+        now.failure = None;
+    });
 }
 
 impl LeaderState {
     async fn round(&mut self, service: &Arc<Service>, asked: Option<BackupId>) -> anyhow::Result<()> {
         if self.target.is_none() {
-            let (config, data_dir) = (service.backup.config.clone(), service.backup.data_dir.clone());
+            let config = service.backup.config.clone();
+            let data_dir = service.backup.data_dir.clone();
             let cluster_id = service.about_backups()?.cluster_id;
             self.target = Some(tokio::task::spawn_blocking(move || location::open_own(&config, &data_dir, cluster_id)).await??);
         }
@@ -227,7 +237,8 @@ impl LeaderState {
 
     async fn make(&mut self, service: &Arc<Service>, asked: Option<BackupId>) -> anyhow::Result<()> {
         let Some(target) = &self.target else { return Ok(()) };
-        let (begun, started_at) = (Instant::now(), service.clock());
+        let begun = Instant::now();
+        let started_at = service.clock();
         let backup = match asked {
             Some(backup) => backup,
             None => target.next_id(service.next_backup_id().made_at_ms()).await?,
@@ -237,12 +248,15 @@ impl LeaderState {
         self.making = None;
         let took = begun.elapsed();
         service.backup.status.change(|now| {
-            (now.running, now.failure) = (None, None);
+            now.running = None;
+            now.failure = None;
             now.took_ms = u64::try_from(took.as_millis()).unwrap_or(u64::MAX);
         });
         let (bytes, until) = self.chain.as_ref().map_or((0, 0), |chain| (chain.bytes(), chain.until_us()));
         tracing::info!(%backup, bytes, until = format_time(until), ?took, "full backup completed");
-        let (node, ended_at, until) = (service.node.0, service.clock(), Timestamp(until));
+        let node = service.node.0;
+        let ended_at = service.clock();
+        let until = Timestamp(until);
         record_result(service, BackupNote { backup, started_at, ended_at, node, bytes, until, failure: String::new() }).await;
         Ok(())
     }
@@ -273,7 +287,9 @@ impl LeaderState {
         let missing = add_lists(service, target, backup).await?;
         let made = begun.complete(target, &cut_with_files(service, target, &mut self.archive_files).await?).await?;
         add_images(service, target, &mut self.images).await?;
-        (self.chain, self.is_broken, self.has_checked) = (Some(made), false, true);
+        self.chain = Some(made);
+        self.is_broken = false;
+        self.has_checked = true;
         self.publish(service).await;
         if let Some(event) = missing {
             anyhow::bail!("the backup lacks the join list of {event}, so older backups are kept; create another one");
@@ -300,7 +316,9 @@ impl LeaderState {
             tracing::error!("log no longer reaches back to the newest backup, making a full backup");
         }
         // The next round reads from the target how far the backup is, and which images it has. It may be another disk by then.
-        (self.target, self.chain, self.has_checked) = (None, None, self.is_broken);
+        self.target = None;
+        self.chain = None;
+        self.has_checked = self.is_broken;
         (self.images, self.archive_files) = Default::default();
         tracing::error!("backup failed: {error:#}");
         service.backup.status.change(|now| {
@@ -309,8 +327,11 @@ impl LeaderState {
             now.failure = Some(format!("{error:#}"));
         });
         if let Some(backup) = self.making.take().or(asked) {
-            let (started_at, failure) = (Timestamp(backup.made_at_ms() * 1000).min(service.clock()), clip(&format!("{error:#}")));
-            let (node, ended_at, until) = (service.node.0, service.clock(), Timestamp(0));
+            let started_at = Timestamp(backup.made_at_ms() * 1000).min(service.clock());
+            let failure = clip(&format!("{error:#}"));
+            let node = service.node.0;
+            let ended_at = service.clock();
+            let until = Timestamp(0);
             record_result(service, BackupNote { backup, started_at, ended_at, node, bytes: 0, until, failure }).await;
         }
     }
@@ -388,7 +409,8 @@ async fn record_result(service: &Service, note: BackupNote) {
 
 /// Adds the join lists of queues. Later joins are in the log. Returns an event whose list could not be added although people still need it.
 async fn add_lists(service: &Service, target: &Target, backup: BackupId) -> anyhow::Result<Option<EventId>> {
-    let (mut queues, mut missing) = (Vec::new(), None);
+    let mut queues = Vec::new();
+    let mut missing = None;
     for group in service.counts.event_groups() {
         queues.extend(service.ask(linearizable(context()), group).queues().await.map_err(|_| no_quorum(group))?.value);
     }

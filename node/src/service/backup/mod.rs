@@ -30,7 +30,8 @@ impl State {
 
     /// Opens the directory or bucket with the backups.
     pub async fn location(&self) -> anyhow::Result<Location> {
-        let (config, data_dir) = (self.config.clone(), self.data_dir.clone());
+        let config = self.config.clone();
+        let data_dir = self.data_dir.clone();
         tokio::task::spawn_blocking(move || Location::of_config(&config, &data_dir)).await?
     }
 }

@@ -22,7 +22,8 @@ impl Service {
         let doors_close = self.event_for(cx, caller, Role::Seller, event).await?.doors().close;
         let bounds =
             HoldBounds { sales_end: Some(doors_close), is_in_person: true, reservation: input.reservation, ..HoldBounds::default() };
-        let (hold, HoldInput { choice, expect_total, promo, .. }) = (HoldId::new(new_id::now_ms(), event.slot(), new_id::entropy()), input);
+        let hold = HoldId::new(new_id::now_ms(), event.slot(), new_id::entropy());
+        let HoldInput { choice, expect_total, promo, .. } = input;
         let command = SeatCommand::Hold { request, event, hold, user: caller.user, choice, expect_total, promo, bounds };
         hold_of(self.write::<SeatLedger>(cx, self.event_group(event), &command).await?)
     }
@@ -47,8 +48,8 @@ impl Service {
         let slot = if email.is_empty() { self.slot_in_own_shard(seed as u16) } else { new_id::slot_of_email(&email) };
         let buyer = UserId(new_id::in_slot(seed, slot));
         self.guest_write(cx, buyer, self.new_guest(buyer, email, name, None)).await?;
-        let (order, sale) =
-            (OrderId::for_tickets(new_id::now_ms(), event.slot(), new_id::entropy()), InPerson { seller: caller.user, tender });
+        let order = OrderId::for_tickets(new_id::now_ms(), event.slot(), new_id::entropy());
+        let sale = InPerson { seller: caller.user, tender };
         let command = SeatCommand::Payment(PaymentCommand::SellInPerson { request, event, hold, order, buyer, sale });
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &SeatCommand::Audited(audited(cx, caller, command))).await?;
         match &applied.outcome {

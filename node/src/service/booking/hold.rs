@@ -167,8 +167,10 @@ impl Service {
         input: &HoldInput,
         sale_round: Option<u64>,
     ) -> BackendResult<Option<Applied<SeatOutcome>>> {
-        let (group, replica) = (self.event_group(event), self.seats(event)?);
-        let (now, incarnation) = (self.times(group), self.group(group)?.incarnation());
+        let group = self.event_group(event);
+        let replica = self.seats(event)?;
+        let now = self.times(group);
+        let incarnation = self.group(group)?.incarnation();
         let ledger = replica.read();
         let outside = if input.has_entered { None } else { ledger.hold_without_session(request, event) };
         let named = sale_round.filter(|_| input.promo.is_none());

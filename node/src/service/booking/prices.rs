@@ -49,10 +49,12 @@ impl Pricing for Service {
             return Err(invalid("/price", "not_payable", &detail));
         }
         self.check_policies_payable(terms.currency, std::slice::from_ref(&policy), &[price.unwrap_or(0)])?;
-        let (mut new, at) = (self.frozen_sale(cx, event).await?.value.current_terms(), usize::from(level.0));
+        let mut new = self.frozen_sale(cx, event).await?.value.current_terms();
+        let at = usize::from(level.0);
         new.pricing.resize(new.prices.len(), Policy::Fixed);
         if let Some((new_price, new_policy)) = new.prices.get_mut(at).zip(new.pricing.get_mut(at)) {
-            (*new_price, *new_policy) = (price.or(self.current_prices(event).get(at).copied()).unwrap_or(*new_price), policy.clone());
+            *new_price = price.or(self.current_prices(event).get(at).copied()).unwrap_or(*new_price);
+            *new_policy = policy.clone();
         }
         if let Some((_, one)) = new.types_above_prices().next() {
             let detail = format!("the ticket type \"{}\" would cost more than any seat: lower it or switch it off first", one.name);

@@ -53,7 +53,8 @@ impl Service {
             }
             tokio::time::sleep(POLL_INTERVAL).await;
         }
-        let (feed, applied) = (self.feed.clone(), now.index);
+        let feed = self.feed.clone();
+        let applied = now.index;
         let read = move || before(feed.journal(), id, group, revision.index, applied);
         let before = tokio::task::spawn_blocking(read).await.map_err(|_| Failure::Overloaded(1_000))?;
         let Some(before) = before else { return Err(self.changes_gone(cx, vec![group]).await) };
@@ -102,7 +103,8 @@ impl PreviousStates {
 
 fn undo_changes(map: &mut SeatMap, before: &PreviousStates) {
     if let Some(state) = before.sale {
-        (map.state, map.stage) = (state, (state.into(), None));
+        map.state = state;
+        map.stage = (state.into(), None);
     }
     for (&level, &(price, version)) in &before.prices {
         map.prices.get_mut(usize::from(level)).into_iter().for_each(|now| *now = price);
@@ -112,7 +114,8 @@ fn undo_changes(map: &mut SeatMap, before: &PreviousStates) {
     let index = PlanIndex::new(Arc::clone(&map.plan));
     let mut states = map.states.to_vec();
     for (&seat, &state) in &before.seats {
-        let (at, shift) = (seat.0 as usize / 4, seat.0 % 4 * 2);
+        let at = seat.0 as usize / 4;
+        let shift = seat.0 % 4 * 2;
         let (Some(byte), Some(section)) = (states.get_mut(at), index.place(seat).map(|place| place.section)) else { continue };
         let count = map.counts.get_mut(usize::from(section.0));
         let now = *byte >> shift & 3;

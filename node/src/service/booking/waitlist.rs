@@ -20,10 +20,12 @@ impl Waitlists for Service {
             Some(person) => self.waitlist_position(cx, event, person).await?,
             None => None,
         };
-        let (user, bounds) = (caller.user, self.hold_bounds(cx, caller, event).await?);
+        let user = caller.user;
+        let bounds = self.hold_bounds(cx, caller, event).await?;
         let join =
             QueueCommand::JoinWaitlist { request, event, user, position, quantity, max_price, bounds, person: person.or(mailbox), mailbox };
-        let (applied, now) = (self.queue_write(cx, None, join).await?, self.times(self.event_group(event)));
+        let applied = self.queue_write(cx, None, join).await?;
+        let now = self.times(self.event_group(event));
         // When a retry arrives, the buyer may have left the list.
         let gone = WaitlistView { quantity, max_price, position: None, offer: None };
         let view =

@@ -65,7 +65,8 @@ impl Service {
             let mut terms = event.terms.clone();
             if old.as_ref().is_some_and(|old| old.provisioned) {
                 let current = self.ask_event(linearizable(cx), event.id).current_terms(event.id).await?.value.terms;
-                (terms.prices, terms.pricing) = (current.prices, current.pricing);
+                terms.prices = current.prices;
+                terms.pricing = current.pricing;
             }
             problems.extend(self.type_problems(&terms));
         }
@@ -105,7 +106,8 @@ impl Service {
         if old.status != EventStatus::Draft && new.sales_end() < old.sales_end() {
             self.check_end_after_draw(cx, old.id, new.sales_end()).await?;
         }
-        let (was, is) = (&old.terms, &new.terms);
+        let was = &old.terms;
+        let is = &new.terms;
         let is_worse = !is.refunds.is_as_good_as(&was.refunds, new.expected_start());
         let opens_otherwise = (was.opens_at, was.opens_by_hand) != (is.opens_at, is.opens_by_hand);
         if !old.provisioned || !(is_worse || opens_otherwise) {

@@ -76,7 +76,8 @@ impl Events for Service {
         cursor: Option<&str>,
     ) -> BackendResult<Read<Page<ManagedEvent>>> {
         let parse = |text: &str| text.split_once('.').and_then(|(rank, id)| Some((rank.parse::<u64>().ok()?, EventId::parse(id).ok()?)));
-        let (after, now) = (cursor.map(|text| parse(text).ok_or_else(bad_cursor)).transpose()?, self.clock());
+        let after = cursor.map(|text| parse(text).ok_or_else(bad_cursor)).transpose()?;
+        let now = self.clock();
         let rank = |event: &Event| {
             let is_past = event.status != EventStatus::Draft && event.doors().close <= now;
             let is_visible = event.status != EventStatus::Draft || caller.role >= Role::Coordinator;
@@ -191,7 +192,8 @@ impl Events for Service {
     }
 
     async fn count_recipients(&self, cx: Context, caller: Caller, id: EventId) -> BackendResult<Read<u64>> {
-        let (cx, mut value) = (linearizable(cx), 0);
+        let cx = linearizable(cx);
+        let mut value = 0;
         let (revision, age_ms) = self.fresh(cx, CATALOG).await?;
         if self.event_to_manage(cx, caller, id).await?.may_mail_announcement(self.clock()) {
             self.ask_event(cx, id).await_deliveries().await?;
@@ -367,7 +369,8 @@ fn format_rank(Rank { primary, secondary, name, event }: &Rank) -> String {
 fn parse_rank(text: &str) -> BackendResult<Rank> {
     let mut parts = text.splitn(4, '.');
     let mut number = || parts.next().and_then(|part| part.parse::<u64>().ok());
-    let (first, second) = (number(), number());
+    let first = number();
+    let second = number();
     let id = parts.next().and_then(|id| EventId::parse(id).ok());
     match (first, second, id) {
         (Some(primary), Some(secondary), Some(event)) => {

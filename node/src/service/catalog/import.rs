@@ -188,7 +188,8 @@ impl Import<'_> {
         let ids: Vec<EventId> = events.iter().flatten().map(|event| event.id).collect();
         let drafts: Vec<Event> = events.iter().flatten().filter(|event| event.status == EventStatus::Draft).cloned().collect();
         let overlaps = conflicts::overlaps(&self.service.replicas.catalog.read(), &drafts, &ids);
-        let (mut written, mut commands) = (Vec::new(), Vec::new());
+        let mut written = Vec::new();
+        let mut commands = Vec::new();
         for (mut event, overlap) in drafts.into_iter().zip(overlaps) {
             if publish && overlap.is_none() {
                 event.status = EventStatus::Published;
@@ -226,7 +227,9 @@ impl Import<'_> {
     /// Writes commands concurrently, and waits until this node has applied them. After a failure the stored objects stay, and a repeated
     /// import finds them.
     async fn put_all(&mut self, commands: Vec<CatalogCommand>) -> BackendResult<Vec<Put>> {
-        let (service, cx, caller) = (self.service, self.cx, self.caller);
+        let service = self.service;
+        let cx = self.cx;
+        let caller = self.caller;
         let put = |command: CatalogCommand| async move {
             let command = CatalogCommand::Audited(audited(cx, caller, command));
             service.write::<CatalogLedger>(cx, CATALOG, &command).await
@@ -253,7 +256,8 @@ impl Import<'_> {
 
 /// Separates existing objects from missing ones.
 fn split<I, T>(all: impl Iterator<Item = (Option<I>, String, T)>) -> (BTreeMap<String, I>, Vec<(String, T)>) {
-    let (mut found, mut missing) = (BTreeMap::new(), Vec::new());
+    let mut found = BTreeMap::new();
+    let mut missing = Vec::new();
     for (known, name, value) in all {
         match known {
             Some(id) => drop(found.insert(name, id)),

@@ -17,7 +17,8 @@ use crate::service::Service;
 #[async_trait]
 impl Reads for Service {
     fn read_position(&self, event: EventId) -> ReadPosition {
-        let ((catalog, one), group) = (self.applied_revision(CATALOG), self.event_group(event));
+        let (catalog, one) = self.applied_revision(CATALOG);
+        let group = self.event_group(event);
         let (sale, other) =
             if self.has_group(group) { self.applied_revision(group) } else { (Revision { group: group.0, index: 0, ..catalog }, 0) };
         ReadPosition { catalog, sale, age_ms: one.max(other) }

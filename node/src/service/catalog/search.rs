@@ -32,7 +32,9 @@ impl Search for Service {
     ) -> BackendResult<Read<SearchResults>> {
         let (revision, age_ms) = self.fresh_index(cx).await?;
         let after = cursor.map(|text| text.parse::<search::Cursor>().map_err(|_| bad_cursor())).transpose()?;
-        let (index, on_sale, query) = (self.catalog.search.index.clone(), query.filter.on_sale, index_query(query, self.clock()));
+        let index = self.catalog.search.index.clone();
+        let on_sale = query.filter.on_sale;
+        let query = index_query(query, self.clock());
         let hits = blocking(move || index.search(&query, limit, after)).await?;
         let found = hits.hits.iter().filter_map(|hit| self.found(EventId(hit.id)));
         // The index is not updated when a sale ends by time.
@@ -45,7 +47,9 @@ impl Search for Service {
 
     async fn suggest(&self, cx: Context, typed: &str, limit: usize) -> BackendResult<Read<Vec<Suggestion>>> {
         let (revision, age_ms) = self.fresh_index(cx).await?;
-        let (index, typed, now) = (self.catalog.search.index.clone(), typed.to_owned(), self.clock());
+        let index = self.catalog.search.index.clone();
+        let typed = typed.to_owned();
+        let now = self.clock();
         let (found, _) = blocking(move || index.suggest(&typed, limit, now.0)).await?;
         let suggestion = |one: search::Suggestion| Suggestion {
             kind: Named(match one.kind {

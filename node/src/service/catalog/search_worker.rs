@@ -64,13 +64,15 @@ pub async fn run(service: Arc<Service>) {
     let mut everything = true;
     loop {
         // Read the position before the catalog: the index may have newer changes than its position says, but must not lack any.
-        let (position, looked) = (group.applied(), Instant::now());
+        let position = group.applied();
+        let looked = Instant::now();
         let changed = service.feed.take_unindexed();
         everything |= changed.everything;
         let done = if everything { indexer.compare(position).await } else { indexer.follow(position, changed).await };
         match done {
             Ok(wrote) => {
-                (everything, indexer.failures) = (false, 0);
+                everything = false;
+                indexer.failures = 0;
                 service.catalog.search.mark_caught_up(position, looked);
                 if wrote {
                     let took = looked.elapsed();
@@ -98,7 +100,8 @@ impl Indexer {
             };
             events.extend(self.service.replicas.catalog.read().events().filter(|event| touches(event)).map(|event| event.id));
         }
-        let (mut upserts, mut deletes) = (Vec::new(), Vec::new());
+        let mut upserts = Vec::new();
+        let mut deletes = Vec::new();
         for id in events {
             match (document(&self.service, id), self.indexed.get(&id.0)) {
                 (None, None) => {}
@@ -175,14 +178,13 @@ impl Indexer {
         Ok(true)
     }
 
-    async fn write(&mut self, upserts: Vec<EventDoc>, deletes: Vec<u128>, position: u64) -> Result<(), SearchError> {
+    async fn write(&mut self, mut upserts: Vec<EventDoc>, mut deletes: Vec<u128>, position: u64) -> Result<(), SearchError> {
         let index = self.service.catalog.search.index.clone();
         let prints: Vec<(u128, Fingerprints)> = upserts.iter().map(|event| (event.id, event.fingerprints())).collect();
         let gone = deletes.clone();
         let written = tokio::task::spawn_blocking(move || {
             // Until the last part is written, the index keeps its old position.
             let before = index.position().unwrap_or(0);
-            let (mut upserts, mut deletes) = (upserts, deletes);
             while upserts.len() > COMMIT_EVENTS_MAX {
                 let rest = upserts.split_off(COMMIT_EVENTS_MAX);
                 index.apply(std::mem::replace(&mut upserts, rest), std::mem::take(&mut deletes), before)?;

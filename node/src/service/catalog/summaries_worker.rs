@@ -36,7 +36,9 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
             owed.extend(replica.read().events().map(|sale| sale.id()));
             led = true;
         }
-        let (mut lines, mut batch, mut bytes) = (Vec::new(), Vec::new(), 0);
+        let mut lines = Vec::new();
+        let mut batch = Vec::new();
+        let mut bytes = 0;
         for &event in &owed {
             let line = replica.read().summary(event);
             bytes += line.as_ref().map_or(0, minicbor::len);

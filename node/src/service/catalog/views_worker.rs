@@ -29,7 +29,8 @@ pub async fn run(service: Arc<Service>) {
 
 /// The visitors since the last call, without those that the catalog has counted today.
 fn new_visitors(service: &Service) -> Vec<EventViews> {
-    let (mut lines, now) = (service.feed.take_views(), service.clock());
+    let mut lines = service.feed.take_views();
+    let now = service.clock();
     for line in &mut lines {
         if let Some(counted) = service.replicas.catalog.read().visitors(line.event, now) {
             line.visitors.retain(|&mark| counted.is_new(mark));

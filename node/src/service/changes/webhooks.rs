@@ -237,7 +237,8 @@ impl Service {
             ChangeId { number, .. } => ChangeId { number: number - 1, ..change },
         };
         let found = self.first_after(cx, webhook, before).await?.filter(|view| view.id == change).ok_or(Failure::NotFound("change"))?;
-        let (name, body) = (change.to_string(), message(&found));
+        let name = change.to_string();
+        let body = message(&found);
         let sent = self.call_webhook_until(cx, webhook, &name, body).await;
         Ok(Replayed::sent(name, sent.status, sent.error))
     }

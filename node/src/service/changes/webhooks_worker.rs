@@ -69,7 +69,8 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
 
 /// The active webhooks whose next try is due, with their cursors.
 fn due(service: &Service, group: GroupId) -> Vec<(Arc<Webhook>, Arc<WebhookCursor>)> {
-    let (catalog, now) = (service.replicas.catalog.read(), service.clock());
+    let catalog = service.replicas.catalog.read();
+    let now = service.clock();
     let hooks = catalog.webhooks();
     let cursor = |hook: &Arc<Webhook>| Some((Arc::clone(hook), Arc::clone(hooks.cursor(hook.id, group.0)?)));
     hooks.all().filter(|hook| hook.active).filter_map(cursor).filter(|(_, cursor)| is_due(cursor.next_try, now)).collect()
@@ -78,7 +79,8 @@ fn due(service: &Service, group: GroupId) -> Vec<(Arc<Webhook>, Arc<WebhookCurso
 /// The webhooks that wait for changes of a group from before this node's journal. A cursor that is only behind changes of no interest is
 /// moved past them, because its webhook would get a gap later.
 pub async fn waiting_for_others(service: &Service, cx: Context, group: GroupId) -> BackendResult<Vec<WebhookId>> {
-    let (hooks, mut waiting) = (service.replicas.catalog.read().webhooks().clone(), Vec::new());
+    let hooks = service.replicas.catalog.read().webhooks().clone();
+    let mut waiting = Vec::new();
     let oldest = service.ask(cx, group).journal_range().await?.value.oldest;
     for hook in hooks.all().filter(|hook| hook.active) {
         let Some(from) = hooks.cursor(hook.id, group.0).map(|cursor| cursor.after).filter(|after| *after < oldest) else { continue };

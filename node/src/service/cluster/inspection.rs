@@ -43,7 +43,8 @@ impl Inspection for Service {
         let kind = self.counts.kind(GroupId(group)).ok_or(Failure::NotFound("group"))?;
         let handle = self.group(GroupId(group))?.clone();
         let read = move || {
-            let (first, applied) = (handle.first_index(), handle.applied());
+            let first = handle.first_index();
+            let applied = handle.applied();
             let entries = handle.entries(from, limit)?.into_iter().map(|entry| describe::entry(kind, entry));
             Ok::<_, boxoffice_raft::entries::EntriesError>(LogPage::new(first, applied, entries.collect()))
         };
@@ -71,7 +72,8 @@ impl Service {
     }
 
     async fn check_seats(&self, group: GroupId) -> BackendResult<CheckResult> {
-        let (seats, counts) = (self.seat_ledger(group)?.read().clone(), self.counts);
+        let seats = self.seat_ledger(group)?.read().clone();
+        let counts = self.counts;
         let group_of = move |record: &Expected| counts.of_user_slot(record.user.slot().number());
         let (mut result, records) =
             elsewhere(move || ((seats.at(), seats.digest().0, check::of_seats(&seats)), by_group(check::expected(&seats), group_of)))
@@ -81,7 +83,8 @@ impl Service {
     }
 
     async fn check_accounts(&self, group: GroupId) -> BackendResult<CheckResult> {
-        let (accounts, counts) = (self.account_ledger(group)?.read().clone(), self.counts);
+        let accounts = self.account_ledger(group)?.read().clone();
+        let counts = self.counts;
         let own = move || {
             let records = by_group(check::shown(&accounts), |(event, _)| counts.of_event_slot(event.slot().number()));
             let records = records.into_iter().map(|(group, records)| (group, records.into_iter().map(|(_, record)| record).collect()));

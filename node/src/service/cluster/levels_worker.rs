@@ -34,7 +34,8 @@ pub async fn run(service: Arc<Service>) {
 
 /// On the leader of the catalog: records which levels the nodes support, and raises the cluster's level to the highest common one.
 async fn lead(service: &Service) -> BackendResult<()> {
-    let (heard, now) = (service.raft.status().levels, service.level(CATALOG));
+    let heard = service.raft.status().levels;
+    let now = service.level(CATALOG);
     let members = service.replicas.catalog.read().members().clone();
     let mut common = Level::newest();
     for member in members.present() {

@@ -45,8 +45,8 @@ impl Membership for Service {
 
     async fn members(&self, cx: Context) -> BackendResult<Read<Vec<MemberView>>> {
         self.check_bootstrapped().map_err(Failure::NotReady)?;
-        let (members, groups) =
-            (self.read(cx, &self.replicas.catalog, |catalog| catalog.members().clone()).await?, self.members_of_groups(cx).await);
+        let members = self.read(cx, &self.replicas.catalog, |catalog| catalog.members().clone()).await?;
+        let groups = self.members_of_groups(cx).await;
         let reachable = self.raft.status().reachable;
         Ok(members.map(|members| {
             members.all().map(|member| self.member_view(&groups, reachable.contains(&NodeId(member.node)), member)).collect()

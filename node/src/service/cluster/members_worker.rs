@@ -34,7 +34,8 @@ struct Round {
 }
 
 pub async fn run(service: Arc<Service>) {
-    let (mut new_replicas, mut idle) = (NewReplicas::default(), (0, 0));
+    let mut new_replicas = NewReplicas::default();
+    let mut idle = (0, 0);
     loop {
         tokio::time::sleep(PAUSE).await;
         if !leads_catalog(&service) {
@@ -83,7 +84,8 @@ async fn register_founders(service: &Service) {
 async fn converge_all(service: &Service, members: &Members) -> Round {
     let in_state =
         |state| members.all().filter(|member| member.state == state && !member.is_gone).map(|member| NodeId(member.node)).collect();
-    let (joining, leaving): (BTreeSet<NodeId>, BTreeSet<NodeId>) = (in_state(MemberState::Joining), in_state(MemberState::Removed));
+    let joining: BTreeSet<NodeId> = in_state(MemberState::Joining);
+    let leaving: BTreeSet<NodeId> = in_state(MemberState::Removed);
     let mut round = Round { arrived: joining.clone(), left: leaving.clone(), note: None };
     for group in service.counts.all() {
         let holds = |node: &NodeId| members.get(node.0).is_some_and(|member| member.holds(group.0));

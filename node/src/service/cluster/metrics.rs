@@ -91,7 +91,8 @@ impl Service {
 
     /// Remembered requests, by group and table.
     fn of_requests(&self) -> Vec<Metric> {
-        let (mut remembered, mut forgotten) = (Vec::new(), Vec::new());
+        let mut remembered = Vec::new();
+        let mut forgotten = Vec::new();
         let mut add = |group: GroupId, requests: &Requests| {
             for kind in Kind::ALL {
                 let labels = vec![("group", group.0.to_string()), ("table", kind.table().to_owned())];

@@ -56,8 +56,8 @@ impl NewReplicas {
 
 /// Returns the files that were listed up to the fences.
 async fn fence(service: &Service, node: NodeId) -> Result<Vec<ListedFile>, String> {
-    let (shard, mut files) =
-        (service.replicas.catalog.read().members().get(node.0).map(|member| Shard::from_pair(member.shard)), Vec::new());
+    let shard = service.replicas.catalog.read().members().get(node.0).map(|member| Shard::from_pair(member.shard));
+    let mut files = Vec::new();
     for group in service.counts.event_groups().filter(|group| shard.is_some_and(|shard| shard.holds(*group))).collect::<Vec<_>>() {
         let no_quorum = |_| format!("{group} has no quorum");
         write::<SeatLedger>(service, group, &SeatCommand::Archive(ArchiveCommand::Fence)).await.map_err(no_quorum)?;

@@ -62,7 +62,8 @@ fn voters(active: &[NodeId], group: GroupId) -> BTreeSet<NodeId> {
 /// The address book that follows from the registry. A removed node is refused only when it is no longer in any group, so that it can hand
 /// over its leaderships. The book also has the feature level, which decides which builds may take part. `None` while the registry is empty.
 pub fn book(catalog: &CatalogLedger) -> Option<AddressBook> {
-    let (members, level) = (catalog.members(), catalog.level().0);
+    let members = catalog.members();
+    let level = catalog.level().0;
     let mut book = AddressBook { revision: members.revision() + u64::from(level), level, ..AddressBook::default() };
     for member in members.all().filter(|member| member.state != MemberState::Invited) {
         let node = NodeId(member.node);
@@ -106,7 +107,8 @@ mod tests {
                 assert_eq!(voters.len(), expected, "of {count}");
                 voters.into_iter().for_each(|node| *votes.entry(node).or_default() += 1);
             }
-            let (least, most) = (votes.values().min().unwrap(), votes.values().max().unwrap());
+            let least = votes.values().min().unwrap();
+            let most = votes.values().max().unwrap();
             assert!(votes.len() as u64 == count && most - least <= expected as u32, "{votes:?}");
         }
         assert!(voters(&[], GroupId(3)).is_empty());

@@ -61,7 +61,8 @@ pub async fn run(service: Arc<Service>) {
                 tracing::warn!(event = %event.id, "some ticket holders cannot be notified of a change yet, retrying");
             } else {
                 let quiet = notified.get(&event.id).map_or(QUIET_IF_URGENT, |last| last.quiet * 2);
-                let (was_undated, had_details) = (event.is_undated, event.topics.has_details);
+                let was_undated = event.is_undated;
+                let had_details = event.topics.has_details;
                 notified.insert(event.id, LastNotice { at: Instant::now(), quiet, was_undated, venue: event.venue, had_details });
             }
         }

@@ -95,7 +95,8 @@ mod tests {
 
     #[test]
     fn refused_addresses_do_not_keep_out_others() {
-        let (mut links, link) = (Links::default(), || LinkRequest::Password("a@b".into()));
+        let mut links = Links::default();
+        let link = || LinkRequest::Password("a@b".into());
         assert_eq!((0..=WAITING_MAX).filter(|_| links.add(link()).is_ok()).count(), WAITING_MAX);
         links.record_try(7, false);
         assert!(links.add(link()).is_ok() && links.get(7).is_none());

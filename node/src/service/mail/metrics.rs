@@ -50,7 +50,8 @@ impl Service {
             self.mail.links.lock().ages_ms().for_each(|(_, age_ms)| unsent.add(1, age_ms * 1000));
         }
         for (group, replica) in &self.replicas.users {
-            let (now, accounts) = (self.steady(*group), replica.read());
+            let now = self.steady(*group);
+            let accounts = replica.read();
             let mut waiting = accounts.notices().waiting(mail);
             let count = waiting.len();
             unsent.add(count, waiting.next().map_or(0, |oldest| now.0.saturating_sub(oldest.queued_at.0)));
@@ -69,7 +70,9 @@ impl Service {
                 .map(|hook| (Arc::clone(hook), failing_since(hook.id)))
                 .collect()
         };
-        let (now, mut failing, mut working) = (self.clock(), Vec::new(), 0_usize);
+        let now = self.clock();
+        let mut failing = Vec::new();
+        let mut working = 0_usize;
         // The catalog must not be locked here: a thread that locks accounts before the catalog would cause a deadlock.
         let is_allowed = |hook: &Webhook| {
             self.account_ledger(self.user_group(hook.owner)).is_ok_and(|accounts| allows_calls(accounts.read().user(hook.owner), hook))

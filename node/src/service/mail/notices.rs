@@ -71,7 +71,8 @@ impl Service {
         account: &Account,
         event: &EventView,
     ) -> BackendResult<Option<Email>> {
-        let (accounts, texts) = (self.account_ledger(group)?, self.mail.texts());
+        let accounts = self.account_ledger(group)?;
+        let texts = self.mail.texts();
         let to = notice.to.clone().unwrap_or_else(|| account.email.to_string());
         match notice.news {
             NoticeKind::Offered(ticket) => {
@@ -135,7 +136,8 @@ impl Service {
     }
 
     async fn draw_for_mail(&self, cx: Context, tickets: Vec<TicketRecord>) -> BackendResult<Vec<MailedTicket>> {
-        let (seller, texts) = (self.mail.seller(), self.mail.texts().clone());
+        let seller = self.mail.seller();
+        let texts = self.mail.texts().clone();
         let views = self.views_with_plans(self.ticket_views(cx, tickets, false).await);
         let drawn =
             in_background(move || views.into_iter().filter_map(|(view, plan)| notices::mailed(&texts, view, &*plan?, &seller)).collect());
@@ -162,7 +164,8 @@ impl Service {
         ticket: TicketId,
         event: &EventView,
     ) -> BackendResult<Option<Email>> {
-        let (id, is_to_come) = (event.event.id, event.event.expected_start() > self.clock());
+        let id = event.event.id;
+        let is_to_come = event.event.expected_start() > self.clock();
         let (known, at) = {
             let accounts = self.account_ledger(self.user_group(notice.user))?.read();
             (accounts.ticket(notice.user, ticket), accounts.at())
@@ -174,7 +177,8 @@ impl Service {
         Ok(Some(match &notice.to {
             Some(to) => notices::about_event(texts, to.clone(), event, "offer-expired", FluentArgs::new()),
             None => {
-                let (to, link) = (account.email.to_string(), self.tickets_link(cx, account).await?);
+                let to = account.email.to_string();
+                let link = self.tickets_link(cx, account).await?;
                 let email = notices::about_event(texts, to, event, "own-offer-expired", args!(receiver = &*offer.to, link));
                 Email { tickets: self.mailed_ticket(cx, account.id, ticket).await?, ..email }
             }
@@ -207,7 +211,8 @@ impl Service {
 
     async fn access_ended(&self, cx: Context, to: String, account: &Account, ended: &AccessEnded) -> BackendResult<Email> {
         let AccessEnded { has_new_password, sessions, keys, email_change, had_reset_links, offers } = ended;
-        let (texts, grants) = (self.mail.texts(), self.grants_of(cx, account).await?);
+        let texts = self.mail.texts();
+        let grants = self.grants_of(cx, account).await?;
         let why = texts.get(if *has_new_password { "password-changed" } else { "logged-out" });
         let mut list = Vec::new();
         list.extend((*sessions > 0).then(|| texts.format("ended-sessions", &args!(count = *sessions))));
@@ -229,7 +234,8 @@ impl Service {
 
     /// Things that a coordinator's account has set up and that give rights to others, as text. They do not end with its sessions.
     async fn grants_of(&self, cx: Context, account: &Account) -> BackendResult<Vec<String>> {
-        let (now, texts) = (self.clock(), self.mail.texts());
+        let now = self.clock();
+        let texts = self.mail.texts();
         let (mut found, events) = {
             let catalog = self.replicas.catalog.read();
             let is_to_come = |event: &&Event| event.owner == account.id && event.status == EventStatus::Published && event.over_at() > now;

@@ -69,7 +69,9 @@ pub async fn run(service: Arc<Service>) {
     let service = &*service;
     let (lines, tries, sending, taken) = Default::default();
     let mut sender = Sender { service, lines, tries, sending, taken, next_at: Instant::now(), failures_in_a_row: 0 };
-    let (mut round_at, mut removals, mut removing) = (Instant::now(), FuturesUnordered::new(), BTreeSet::new());
+    let mut round_at = Instant::now();
+    let mut removals = FuturesUnordered::new();
+    let mut removing = BTreeSet::new();
     loop {
         let is_paused = sender.start_due();
         tokio::select! {
@@ -95,10 +97,12 @@ pub async fn run(service: Arc<Service>) {
 impl Sender<'_> {
     /// Lines up the oldest e-mails of a kind.
     fn read(&mut self, mail: Mail) {
-        let (service, mut found) = (self.service, Vec::new());
+        let service = self.service;
+        let mut found = Vec::new();
         let is_due = |(_, key): &(u64, Key)| !self.taken.contains_key(key) && self.tries.is_due(key);
         for (&group, replica) in service.replicas.users.iter().filter(|(group, _)| leads(service, **group)) {
-            let (now, accounts) = (service.steady(group), replica.read());
+            let now = service.steady(group);
+            let accounts = replica.read();
             let waiting = accounts.notices().waiting(mail).map(|queued| (now.since(queued.queued_at).0, Key::Notice(group, queued.number)));
             found.extend(waiting.filter(is_due).take(ROUND_MAX));
         }
@@ -111,7 +115,8 @@ impl Sender<'_> {
 
     /// Starts e-mails while there are connections for them. Returns whether the next one must wait for `next_at`.
     fn start_due(&mut self) -> bool {
-        let (service, connections) = (self.service, self.service.mail.mailer.connections());
+        let service = self.service;
+        let connections = self.service.mail.mailer.connections();
         // A few more are written while the others are on the wire.
         while self.sending.len() <= connections + connections / 4 && !service.mail.standby.is_on() {
             let now = Instant::now();
@@ -133,7 +138,8 @@ impl Sender<'_> {
     }
 
     fn record(&mut self, key: Key, sent: &Result<bool, SendError>) {
-        let (mail, is_over) = (&self.service.mail, self.tries.record_try(key, sent));
+        let mail = &self.service.mail;
+        let is_over = self.tries.record_try(key, sent);
         mail.stats.count(sent, is_over);
         match sent {
             // There was nothing to send, which does not count towards the rate.

@@ -41,10 +41,13 @@ pub async fn run(service: Arc<Service>) {
 /// The images of the next events. Also returns the last of these events, if there may be more.
 fn next_images(service: &Service, after: EventId) -> (Vec<MediaHash>, Option<EventId>) {
     let catalog = service.replicas.catalog.read();
-    let (mut images, mut last, mut seen) = (Vec::new(), None, 0);
+    let mut images = Vec::new();
+    let mut last = None;
+    let mut seen = 0;
     for event in catalog.events_after(after).take(EVENTS_AT_ONCE) {
         images.extend_from_slice(&event.images);
-        (last, seen) = (Some(event.id), seen + 1);
+        last = Some(event.id);
+        seen = seen + 1;
     }
     (images, last.filter(|_| seen == EVENTS_AT_ONCE))
 }

@@ -53,7 +53,8 @@ impl Service {
     pub async fn missing_images(&self, more: Vec<MediaHash>, deadline: Instant) -> Vec<MediaHash> {
         let images: BTreeSet<MediaHash> =
             self.replicas.catalog.read().events().flat_map(|event| event.images.iter().copied()).chain(more).collect();
-        let (library, mut missing) = (&self.media.library, Vec::new());
+        let library = &self.media.library;
+        let mut missing = Vec::new();
         for image in images {
             if library.lacks(image).await {
                 let _ = tokio::time::timeout_at(deadline.into(), library.ensure(image)).await;

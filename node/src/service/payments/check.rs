@@ -64,7 +64,8 @@ impl Service {
         if payment.is_disputed {
             let disputes = self.payments.provider.disputes(&payment.reference).await?;
             let total = |state| disputes.iter().filter(|dispute| dispute.state == state).map(|dispute| dispute.amount).sum();
-            (amounts.disputed, amounts.charged_back) = (total(DisputeState::Open), total(DisputeState::Lost));
+            amounts.disputed = total(DisputeState::Open);
+            amounts.charged_back = total(DisputeState::Lost);
         }
         Ok(PaymentRecord {
             provider_id: payment.reference,

@@ -22,7 +22,8 @@ const KINDS: [&str; 6] = ["authorization", "capture", "cancellation", "refund", 
 
 impl Service {
     pub fn of_payments(&self) -> Vec<Metric> {
-        let (requests, events) = (self.payments.provider.requests(), &self.payments.event_stats);
+        let requests = self.payments.provider.requests();
+        let events = &self.payments.event_stats;
         let Limited { refused, postponed: late } = self.payments.pacer.limited();
         let has_error = requests.account_error_at.is_some_and(|at| at.elapsed() < ACCOUNT_ERROR_TIME);
         let age = events.caught_up_at.lock().map_or(0.0, |at| at.elapsed().as_secs_f64());
@@ -67,7 +68,8 @@ impl Service {
         // For each of `KINDS`: the number of items, and the age of the oldest in seconds.
         let mut open = [(0.0, 0.0_f64); KINDS.len()];
         let mut add = |kind: usize, since: Timestamp| open[kind] = (open[kind].0 + 1.0, open[kind].1.max(now.since(since).0 as f64 / 1e3));
-        let (mut owing, mut disputed) = (0, 0);
+        let mut owing = 0;
+        let mut disputed = 0;
         for seats in self.replicas.events.values() {
             let ledger = seats.read();
             for attempt in ledger.open_attempts(OPEN_MAX, OPEN_MAX) {
@@ -80,7 +82,8 @@ impl Service {
             }
             ledger.open_refunds(OPEN_MAX).iter().for_each(|open| add(3, open.refund.requested_at));
             ledger.pending_refunds(RefundId(0), OPEN_MAX).iter().for_each(|open| add(4, open.refund.requested_at));
-            (owing, disputed) = (owing + ledger.owing_count(), disputed + ledger.disputed_count());
+            owing = owing + ledger.owing_count();
+            disputed = disputed + ledger.disputed_count();
         }
         let by_kind = |value: fn((f64, f64)) -> f64| labelled("kind", KINDS.into_iter().zip(open.map(value)));
         vec![

@@ -23,8 +23,10 @@ impl Orders for Service {
         let known = self.event_to_manage(cx, caller, event).await?;
         let end = known.sales_end();
         let Read { value: frozen, revision, age_ms } = self.frozen_sale(cx, event).await?;
-        let (totals, (stage, _)) = (frozen.totals(), SaleStage::at(frozen.state(), frozen.terms().opens_at, end, self.clock()));
-        let (waiting, currency) = (frozen.waitlist_len(), Text(CurrencyCode(frozen.terms().currency)));
+        let totals = frozen.totals();
+        let (stage, _) = SaleStage::at(frozen.state(), frozen.terms().opens_at, end, self.clock());
+        let waiting = frozen.waitlist_len();
+        let currency = Text(CurrencyCode(frozen.terms().currency));
         let count = move || {
             let mut takings = Takings::default();
             frozen.orders().for_each(|order| takings += order.takings());
@@ -37,7 +39,10 @@ impl Orders for Service {
             disputed: found.disputed.into(),
             charged_back: found.charged_back.into(),
         };
-        let (available, held, sold, capacity) = (totals.available, totals.held, totals.sold, totals.total());
+        let available = totals.available;
+        let held = totals.held;
+        let sold = totals.sold;
+        let capacity = totals.total();
         let value = SaleStatus {
             event: Text(event),
             state: Named(stage),

@@ -82,7 +82,8 @@ impl Payments for Service {
         let begin = SeatCommand::PayBegin { request, event, hold, user: caller.user, order, attempt, method: method.clone() };
         let applied = self.write::<SeatLedger>(cx, self.event_group(event), &begin).await?;
         crash_point!("payment.after_pay_begin");
-        let (revision, replayed) = (applied.revision, applied.replayed);
+        let revision = applied.revision;
+        let replayed = applied.replayed;
         match applied.outcome {
             SeatOutcome::Confirmed(confirmation) => Ok(Written { value: Payment::Confirmed(confirmation), revision, replayed }),
             SeatOutcome::Paying(info) => {
@@ -135,7 +136,8 @@ impl Service {
         new: Option<AttemptId>,
     ) -> BackendResult<()> {
         let WriteContext { cx, caller, request } = write;
-        let (seats, group) = (self.seats(event)?, self.event_group(event));
+        let seats = self.seats(event)?;
+        let group = self.event_group(event);
         let paid_by_another = || {
             let seats = seats.read();
             let held = seats.hold(event, hold).filter(|held| held.user == caller.user && held.state == HoldState::Paying)?;

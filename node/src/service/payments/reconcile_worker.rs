@@ -164,7 +164,8 @@ impl Schedule {
     fn due(&mut self, jobs: Vec<Job>, now: Instant, steady: Steady) -> Vec<Job> {
         let mut due = Vec::new();
         for job in jobs {
-            let (stage, lane) = (job.stage(), job.lane());
+            let stage = job.stage();
+            let lane = job.lane();
             let fresh = || Entry { stage, next: now + job.delay(steady), last: StepOutcome::Moved, tries: 0, is_running: false, lane };
             let entry = self.entries.entry(job.key()).or_insert_with(fresh);
             if entry.stage != stage && !entry.is_running {
@@ -227,7 +228,9 @@ impl Schedule {
 pub async fn run(service: Arc<Service>, group: GroupId) {
     let mut schedule = Schedule::default();
     let mut running: FuturesUnordered<BoxFuture<'static, (Key, StepOutcome)>> = FuturesUnordered::new();
-    let (mut polled_at, mut passes, mut has_moved) = (Instant::now(), 0_u64, false);
+    let mut polled_at = Instant::now();
+    let mut passes = 0_u64;
+    let mut has_moved = false;
     loop {
         let now = Instant::now();
         let next = if has_moved { Some(now) } else { schedule.next() };
@@ -251,14 +254,16 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
                 continue;
             }
         }
-        (polled_at, has_moved) = (Instant::now(), false);
+        polled_at = Instant::now();
+        has_moved = false;
         if !leads(&service, group) {
             // Steps may have a long wait for the rate limit ahead. The new leader repeats them.
             (schedule, running) = Default::default();
             continue;
         }
         passes += 1;
-        let ([_, queued, background], steady) = (schedule.running, service.steady(group));
+        let [_, queued, background] = schedule.running;
+        let steady = service.steady(group);
         let owed = if passes.is_multiple_of(WHOLE_EVERY) { OPEN_MAX } else { OWED_PER_PASS + background };
         let jobs = service.replicas.events.get(&group).map(|replica| jobs(&replica.read(), steady, queued, owed)).unwrap_or_default();
         if jobs.iter().filter(|job| job.lane() == Lane::Background).count() < owed {
@@ -267,7 +272,8 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
         for job in schedule.due(jobs, Instant::now(), steady) {
             // More may be queued behind it.
             has_moved |= job.lane() == Lane::Queued;
-            let (service, key) = (Arc::clone(&service), job.key());
+            let service = Arc::clone(&service);
+            let key = job.key();
             running.push(async move { (key, job.step(&service).await) }.boxed());
         }
     }
@@ -316,7 +322,8 @@ mod tests {
     #[test]
     fn jobs_without_progress_are_retried_less_and_less_often() {
         for (step, most) in [(StepOutcome::Waits, WAIT_MAX), (StepOutcome::NoResponse, NO_RESPONSE_MAX.1)] {
-            let (mut schedule, mut now) = (Schedule::default(), Instant::now());
+            let mut schedule = Schedule::default();
+            let mut now = Instant::now();
             let job = || Job::Backlog(EventId(1));
             let mut waits = Vec::new();
             for _ in 0..=LOST_TRIES {
@@ -341,7 +348,8 @@ mod tests {
 
     #[test]
     fn a_provider_that_responds_again_is_asked_soon() {
-        let (mut schedule, now) = (Schedule::default(), Instant::now());
+        let mut schedule = Schedule::default();
+        let now = Instant::now();
         let job = || Job::Backlog(EventId(1));
         for _ in 0..20 {
             schedule.due(vec![job()], now + Duration::from_secs(3600), AT);
@@ -354,7 +362,8 @@ mod tests {
 
     #[test]
     fn a_job_at_a_new_stage_is_due_at_once() {
-        let (mut schedule, now) = (Schedule::default(), Instant::now());
+        let mut schedule = Schedule::default();
+        let now = Instant::now();
         assert_eq!(count(&mut schedule, attempt(1, AttemptState::Unknown, 0), now), 1);
         schedule.record_result(Key::Attempt(AttemptId(1)), StepOutcome::Waits, now);
         assert_eq!(count(&mut schedule, attempt(1, AttemptState::Unknown, 0), now), 0);
@@ -363,7 +372,8 @@ mod tests {
 
     #[test]
     fn a_fresh_attempt_belongs_to_its_request() {
-        let (mut schedule, now) = (Schedule::default(), Instant::now());
+        let mut schedule = Schedule::default();
+        let now = Instant::now();
         assert_eq!(count(&mut schedule, attempt(1, AttemptState::Created, AT_MS), now), 0);
         let free = schedule.next().unwrap() - now;
         assert!(free > Duration::from_secs(8) && free <= Duration::from_secs(11), "{free:?}");
@@ -373,7 +383,8 @@ mod tests {
 
     #[test]
     fn a_buyer_at_the_bank_is_checked_once_before_the_end() {
-        let (mut schedule, now) = (Schedule::default(), Instant::now());
+        let mut schedule = Schedule::default();
+        let now = Instant::now();
         let Job::Attempt(mut open) = attempt(1, AttemptState::RequiresAction, AT_MS) else { unreachable!() };
         open.attempt.deadline = Steady(AT.0 + 600_000_000);
         let checks = (0..600).filter(|second| {
@@ -386,7 +397,8 @@ mod tests {
 
     #[test]
     fn captures_and_pinned_seats_do_not_wait_for_each_other() {
-        let (mut schedule, now) = (Schedule::default(), Instant::now());
+        let mut schedule = Schedule::default();
+        let now = Instant::now();
         let captures = || (1000..2000).map(|number| attempt(number, AttemptState::Authorized, 0));
         let pinned = || (200..300).map(|number| attempt(number, AttemptState::Unknown, 0));
         let first = schedule.due(captures().collect(), now, AT);
@@ -402,7 +414,8 @@ mod tests {
 
     #[test]
     fn concurrency_is_limited_and_complete_jobs_are_removed() {
-        let (mut schedule, now) = (Schedule::default(), Instant::now());
+        let mut schedule = Schedule::default();
+        let now = Instant::now();
         let jobs = |range: std::ops::Range<u128>| range.map(|number| attempt(number, AttemptState::Unknown, 0)).collect::<Vec<_>>();
         let all = URGENT_MAX as u128 + 5;
         assert_eq!(schedule.due(jobs(0..all), now, AT).len(), URGENT_MAX);

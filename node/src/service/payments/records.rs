@@ -111,7 +111,8 @@ impl Records for Service {
     async fn resend_order(&self, write: WriteContext, order: OrderId) -> BackendResult<Written<()>> {
         let cx = Context { freshness: Freshness::Linearizable, ..write.cx };
         let found = self.find_order(cx, order, None).await?.ok_or(Failure::NotFound("order"))?.value;
-        let (user, (revision, _)) = (found.order.user, self.barrier(cx, CATALOG).await?);
+        let user = found.order.user;
+        let (revision, _) = self.barrier(cx, CATALOG).await?;
         let wrong = |detail: &str| Failure::Rejected(Rejection::WrongState { detail: detail.into() }, revision);
         if self.account_now(cx, user).await?.is_none_or(|account| account.email.is_empty()) {
             return Err(wrong("the buyer has no e-mail address: print the tickets instead"));
@@ -143,7 +144,8 @@ impl Service {
 
     /// Doors and tills must not depend on the shards of all buyers. So this takes what any replica has, and else marks the names.
     async fn people_in(&self, cx: Context, group: GroupId, users: &[UserId]) -> People {
-        let (mut people, cx) = (People::with_capacity(users.len()), with_half_the_time(cx));
+        let mut people = People::with_capacity(users.len());
+        let cx = with_half_the_time(cx);
         for batch in users.chunks(PEOPLE_BATCH) {
             let mut read = self.ask(with_half_the_time(cx), group).people(batch.to_vec()).await;
             if read.is_err() {
@@ -175,14 +177,16 @@ impl Service {
         event: EventView,
         query: RecordQuery<TicketId, TicketState>,
     ) -> BackendResult<Read<Found<TicketId>>> {
-        let (RecordQuery { text, state, after, limit }, now) = (query, self.clock());
+        let RecordQuery { text, state, after, limit } = query;
+        let now = self.clock();
         self.find_records(cx, event, text, limit, move |sale, matcher| {
             let fits = |order: &Order, id: TicketId| {
                 after.is_none_or(|after| id > after)
                     && (state.is_none() || sale.ticket_state(id, now) == state)
                     && matcher.is_none_or(|matcher| matcher.is_ticket(sale, order, id))
             };
-            let (most, first) = (limit.saturating_add(1), after.map(|after| order_of(after).0));
+            let most = limit.saturating_add(1);
+            let first = after.map(|after| order_of(after).0);
             let has_any = |order: &Order| Some(order.id) >= first && order.tickets().any(|(id, _)| fits(order, id));
             let orders = sale.first_orders(most, |order| order.id, has_any).into_iter();
             orders

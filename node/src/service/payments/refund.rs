@@ -40,7 +40,9 @@ impl Refunds for Service {
     ) -> BackendResult<Read<OrderOptions>> {
         let input = RefundInput { tickets, ..RefundInput::default() };
         let (FoundOrder { event, currency, order: known }, actor) = self.order_to_refund(cx, caller, order, &input).await?;
-        let (tickets, until, step) = (&input.tickets, self.refunds_until(event), self.payable_totals(currency).total_step);
+        let tickets = &input.tickets;
+        let until = self.refunds_until(event);
+        let step = self.payable_totals(currency).total_step;
         let wanted = RefundRequest { order, refund: RefundId(0), tickets, amount: None, actor, reason: "", block: false, until, step };
         let now = self.times(self.event_group(event));
         let options = |sale: &EventSale| {
@@ -133,7 +135,9 @@ impl Service {
     }
 
     async fn try_refund(&self, open: &OpenRefund) -> Result<StepOutcome, NoResponse> {
-        let (event, order, id) = (open.event, open.order, open.refund.id);
+        let event = open.event;
+        let order = open.order;
+        let id = open.refund.id;
         let reports = self.payments.provider.refunds(&open.reference).await?;
         let is_sent = reports.iter().any(|report| report.refund == Some(id));
         let has_foreign = reports.iter().any(|report| report.refund.is_none() && report.state != RefundState::Failed);
@@ -142,7 +146,8 @@ impl Service {
         self.barrier(context_of_system(), self.event_group(event)).await.map_err(|_| NoResponse)?;
         let current = self.seats(event).ok().and_then(|seats| seats.read().open_refund(event, order, id));
         let Some(open) = current.filter(|open| open.refund.is_unsent()) else { return Ok(StepOutcome::Moved) };
-        let (reference, amount) = (&*open.reference, Money { amount: open.refund.amount, currency: open.currency });
+        let reference = &*open.reference;
+        let amount = Money { amount: open.refund.amount, currency: open.currency };
         let new =
             NewRefund { id, origin: Origin { event, order, attempt: open.attempt }, reference, amount, tickets: &open.refund.tickets };
         let sent = match (is_sent, open.is_disputed) {
@@ -160,7 +165,8 @@ impl Service {
                 // If a refund at the provider was faster, this one shrinks instead of failing.
                 self.sync_refunds(event, order, reference).await?;
                 tracing::warn!(%event, %order, refund = %id, code, "the payment provider refused a refund");
-                let (amount, organiser) = (amount.amount, self.organiser(event).await?);
+                let amount = amount.amount;
+                let organiser = self.organiser(event).await?;
                 let refused = PaymentCommand::RefundRefused { event, order, refund: id, amount, code, organiser };
                 Ok(self.write_step(event, &SeatCommand::Payment(refused)).await)
             }
@@ -232,7 +238,8 @@ impl Service {
 
     /// Refunds what is left of a captured payment without tickets.
     async fn refund_unsold(&self, origin: Origin, reference: &str, captured: Money) -> Result<bool, NoResponse> {
-        let (id, reports) = (RefundId(origin.attempt.0), self.payments.provider.refunds(reference).await?);
+        let id = RefundId(origin.attempt.0);
+        let reports = self.payments.provider.refunds(reference).await?;
         let refunded: u64 = reports.iter().filter(|report| report.state != RefundState::Failed).map(|report| report.amount).sum();
         let amount = Money { amount: captured.amount.saturating_sub(refunded), ..captured };
         let sent = match reports.into_iter().find(|report| report.refund == Some(id)) {

@@ -56,7 +56,8 @@ async fn complete_all(service: &Service) {
         // After a start, people wait for the lists of queues that they can join.
         queues.sort_by_cached_key(|(_, event)| service.is_over(*event));
         for (group, event) in queues {
-            let (is_over, is_kept) = (service.is_over(event), service.keeps_list(event));
+            let is_over = service.is_over(event);
+            let is_kept = service.keeps_list(event);
             if !is_over {
                 settled.remove(&(event, is_kept));
             } else if settled.contains(&(event, is_kept)) {
@@ -130,7 +131,8 @@ async fn complete_list(
 
 async fn complete(service: &Service, event: EventId, list: &Arc<JoinList>, tree: Tree, misses: &mut u32) -> io::Result<()> {
     let tree = Arc::new(tree);
-    let (here, wanted) = (Arc::clone(list), Arc::clone(&tree));
+    let here = Arc::clone(list);
+    let wanted = Arc::clone(&tree);
     let tiles = 0..tree.count().div_ceil(TILE);
     let mut wrong: BTreeSet<u64> = blocking(move || Ok(tiles.filter(|&tile| !here.has_tile(tile, &wanted)).collect())).await?;
     if !wrong.is_empty() {
@@ -150,7 +152,8 @@ async fn complete(service: &Service, event: EventId, list: &Arc<JoinList>, tree:
 
 /// Gets tiles from the other nodes, and removes them from `wrong`. Returns whether all nodes that were asked have responded.
 async fn fetch(service: &Service, event: EventId, list: &Arc<JoinList>, tree: &Arc<Tree>, wrong: &mut BTreeSet<u64>) -> io::Result<bool> {
-    let (peers, mut have_responded) = (service.raft.blob_peers(), true);
+    let peers = service.raft.blob_peers();
+    let mut have_responded = true;
     for peer in service.other_replicas(service.event_group(event)) {
         for tile in wrong.clone() {
             let Ok(found) = peers.read(peer, tile_name(event, tile), 0, TIMEOUT).await else {
@@ -159,7 +162,8 @@ async fn fetch(service: &Service, event: EventId, list: &Arc<JoinList>, tree: &A
                 break;
             };
             let Some(piece) = found else { continue };
-            let (list, tree) = (Arc::clone(list), Arc::clone(tree));
+            let list = Arc::clone(list);
+            let tree = Arc::clone(tree);
             if blocking(move || list.put_tile(tile, &tree, &piece.data)).await? {
                 wrong.remove(&tile);
             }

@@ -120,7 +120,9 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn the_wait_counts_from_the_first_person() {
-        let (joins, since, (size, wait)) = (Joins::default(), Instant::now(), DUE[1]);
+        let joins = Joins::default();
+        let since = Instant::now();
+        let (size, wait) = DUE[1];
         let arrivals = async {
             add(&joins, 1).unwrap();
             sleep(wait / 2).await;
@@ -132,7 +134,8 @@ mod tests {
 
     /// The size of the next batch and its wait, if `size` people come at once, and then `more`, one every 2 ms.
     async fn next_batch(size: usize, more: usize) -> (usize, Duration) {
-        let (joins, since) = (Joins::default(), Instant::now());
+        let joins = Joins::default();
+        let since = Instant::now();
         let arrivals = async {
             add(&joins, size).unwrap();
             for _ in 0..more {
@@ -145,7 +148,8 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_large_batch_is_sent_when_nobody_comes_any_more() {
-        let ((size, pause), (_, wait)) = (PAUSE, DUE[1]);
+        let (size, pause) = PAUSE;
+        let (_, wait) = DUE[1];
         assert_eq!(next_batch(size, 0).await, (size, pause));
         assert_eq!(next_batch(size - 1, 5).await, (size + 4, Duration::from_millis(10) + pause));
         assert_eq!(next_batch(size - 1, 0).await, (size - 1, wait), "a small batch is not worth an entry yet");

@@ -71,7 +71,8 @@ async fn respond_in_time(joins: Vec<Join>, adding: impl Future<Output = Vec<Back
 
 /// Adds people in the order in which they came, and returns their places.
 async fn add_all(service: &Service, event: EventId, people: &[PersonId]) -> Vec<BackendResult<QueuePlace>> {
-    let (mut known, mut failed) = (HashSet::with_capacity(people.len()), BTreeMap::new());
+    let mut known = HashSet::with_capacity(people.len());
+    let mut failed = BTreeMap::new();
     let distinct: Vec<PersonId> = people.iter().copied().filter(|person| known.insert(*person)).collect();
     for part in distinct.chunks(QUEUE_JOINS_MAX) {
         if let Err(failure) = add(service, event, part).await {
@@ -124,7 +125,9 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_slow_batch_gets_its_response_at_its_last_deadline_and_still_completes() {
-        let (since, is_added, (reply, receiver)) = (Instant::now(), Cell::new(false), oneshot::channel());
+        let since = Instant::now();
+        let is_added = Cell::new(false);
+        let (reply, receiver) = oneshot::channel();
         let join = Join { event: EventId(1), person: PersonId(1), deadline: since + RETRY, reply };
         let expired = Join { event: EventId(1), person: PersonId(2), deadline: since, reply: oneshot::channel().0 };
         let adding = async {

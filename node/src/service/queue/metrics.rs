@@ -8,9 +8,13 @@ use crate::service::Service;
 
 impl Service {
     pub fn of_queues(&self) -> Vec<Metric> {
-        let (mut joined, mut entered, mut turns, mut late) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+        let mut joined = Vec::new();
+        let mut entered = Vec::new();
+        let mut turns = Vec::new();
+        let mut late = Vec::new();
         let sample = |event: EventId, value: u64| Sample { labels: vec![("event", event.to_string())], value: value as f64 };
-        let (now, mut checks) = (self.clock(), Vec::new());
+        let now = self.clock();
+        let mut checks = Vec::new();
         for replica in self.replicas.events.values() {
             let ledger = replica.read();
             checks.extend(ledger.events().filter(|sale| sale.waitlist_len() > 0).map(|sale| sample(sale.id(), sale.waitlist_checks())));

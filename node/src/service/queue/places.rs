@@ -38,7 +38,8 @@ impl Service {
 
     /// The places of people who were added to the join list, in the same order. `None` for those whom this node does not find there.
     pub(super) async fn places(&self, event: EventId, people: Vec<PersonId>) -> BackendResult<Vec<Option<QueuePlace>>> {
-        let (list, incarnation) = (self.lists().get(event), self.group(self.event_group(event))?.incarnation());
+        let list = self.lists().get(event);
+        let incarnation = self.group(self.event_group(event))?.incarnation();
         let (found, people) = read_list(move || Ok((list.find_all(&people).unwrap_or_default(), people))).await?;
         let ledger = self.seats(event)?.read();
         let (_, queue) = queue_in(&ledger, event)?;

@@ -113,8 +113,10 @@ impl Queues for Service {
     }
 
     async fn queue(&self, cx: Context, event: EventId) -> BackendResult<Read<QueueView>> {
-        let (group, end) = (self.event_group(event), self.sale_end(event));
-        let (incarnation, now) = (self.group(group)?.incarnation(), self.times(group));
+        let group = self.event_group(event);
+        let end = self.sale_end(event);
+        let incarnation = self.group(group)?.incarnation();
+        let now = self.times(group);
         let view = |queue: &Queue, sale: &EventSale| {
             let prices = sale.prices();
             let Incarnation { number: since, first_join: kept } = queue.incarnation();
@@ -281,7 +283,8 @@ impl Service {
 
     /// Whether the sale of an event is over.
     pub fn is_over(&self, event: EventId) -> bool {
-        let (end, now) = (self.sale_end(event), self.clock());
+        let end = self.sale_end(event);
+        let now = self.clock();
         self.seats(event).is_ok_and(|replica| replica.read().event(event).is_some_and(|sale| check_sale_not_over(sale, end, now).is_err()))
     }
 
@@ -330,7 +333,8 @@ impl Service {
 
     /// Proposes a command of a queue. Those of staff are audited.
     pub async fn queue_write(&self, cx: Context, caller: Option<Caller>, command: QueueCommand) -> BackendResult<Applied<SeatOutcome>> {
-        let (group, command) = (self.event_group(command.event()), SeatCommand::Queue(command));
+        let group = self.event_group(command.event());
+        let command = SeatCommand::Queue(command);
         let command = match caller {
             Some(caller) => SeatCommand::Audited(audited(cx, caller, command)),
             None => command,
@@ -377,8 +381,11 @@ impl Service {
 
     /// The place of a person, given the result of [`Self::numbers_of`]. `None` if they can join now.
     fn place(&self, event: EventId, person: PersonId, numbers: Option<&[u64]>) -> BackendResult<Option<QueuePlace>> {
-        let (group, replica) = (self.event_group(event), self.seats(event)?);
-        let (incarnation, end, now) = (self.group(group)?.incarnation(), self.sale_end(event), self.clock());
+        let group = self.event_group(event);
+        let replica = self.seats(event)?;
+        let incarnation = self.group(group)?.incarnation();
+        let end = self.sale_end(event);
+        let now = self.clock();
         let ledger = replica.read();
         let (sale, queue) = queue_in(&ledger, event)?;
         if let Some(place) = place_in(queue, person, numbers.unwrap_or_default(), incarnation) {
@@ -399,8 +406,12 @@ impl Service {
 
     /// Whether a person can enter. Needs no log entry for most of those who cannot, and for those who have entered.
     async fn entry_decision(&self, event: EventId, person: PersonId, user: UserId) -> BackendResult<EntryDecision> {
-        let (group, replica, numbers) = (self.event_group(event), self.seats(event)?, self.numbers_of(event, person).await?);
-        let (incarnation, end, now) = (self.group(group)?.incarnation(), self.sale_end(event), self.times(group));
+        let group = self.event_group(event);
+        let replica = self.seats(event)?;
+        let numbers = self.numbers_of(event, person).await?;
+        let incarnation = self.group(group)?.incarnation();
+        let end = self.sale_end(event);
+        let now = self.times(group);
         let ledger = replica.read();
         let revision = Revision { incarnation, group: group.0, index: replica.index() };
         let refused = |rejection| Failure::Rejected(rejection, revision);
@@ -411,7 +422,8 @@ impl Service {
             return Ok(if moves { EntryDecision::Number(u64::MAX) } else { EntryDecision::Session(session) });
         }
         check_sale_not_over(sale, end, now.clock).map_err(refused)?;
-        let (state, opens_at) = (sale.state(), sale.terms().opens_at);
+        let state = sale.state();
+        let opens_at = sale.terms().opens_at;
         if state != SaleState::OnSale || opens_at.is_some_and(|opens_at| opens_at > now.clock) {
             return Err(refused(Rejection::SaleNotOpen { state, opens_at }));
         }

@@ -29,7 +29,8 @@ enum Due {
 
 pub async fn run(service: Arc<Service>, group: GroupId) {
     let (Some(replica), Some(handle)) = (service.replicas.events.get(&group), service.groups.get(&group)) else { return };
-    let (mut commits, mut payments) = ((0, 0), service.payments.pacer().limited());
+    let mut commits = (0, 0);
+    let mut payments = service.payments.pacer().limited();
     loop {
         tokio::time::sleep(PAUSE).await;
         if !leads(&service, group) {
@@ -47,7 +48,8 @@ pub async fn run(service: Arc<Service>, group: GroupId) {
         }
         let before = (commits, payments);
         let status = handle.status();
-        (commits, payments) = (slow_of(&status.batches), service.payments.pacer().limited());
+        commits = slow_of(&status.batches);
+        payments = service.payments.pacer().limited();
         // The payment provider may accept fewer payments than people want to make.
         let is_slow = is_slow(before.0, commits) || payments != before.1;
         for (event, due) in due {

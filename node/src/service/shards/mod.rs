@@ -163,7 +163,8 @@ impl Shards for Service {
 
     async fn forward(&self, cx: Context, owner: Owner, request: ForwardedRequest) -> BackendResult<ForwardedResponse> {
         let ForwardedRequest { method, target, headers, body } = request;
-        let (ask, from) = (self.ask(cx, self.group_of(owner)), cx.from.map(|from| from.to_string()).unwrap_or_default());
+        let ask = self.ask(cx, self.group_of(owner));
+        let from = cx.from.map(|from| from.to_string()).unwrap_or_default();
         let Streamed { head: ResponseHead { status, headers, body }, more } = match method.as_str() {
             "GET" => ask.http_read(from, target, to_wire(headers)).await?,
             _ => ask.http_write(from, target, to_wire(headers), method, body.into()).await?,

@@ -217,7 +217,8 @@ impl Local<'_> {
 
     pub(super) async fn sale(self, event: EventId) -> BackendResult<Read<Option<SaleFacts>>> {
         self.seats(|ledger| {
-            let (summary, sale) = (ledger.summary(event)?, ledger.event(event));
+            let summary = ledger.summary(event)?;
+            let sale = ledger.event(event);
             let joining = sale.and_then(EventSale::queue).filter(|queue| queue.state() == QueueState::Joining);
             Some(SaleFacts {
                 summary,
@@ -285,7 +286,8 @@ impl Local<'_> {
 
     pub(super) async fn ticket(self, event: EventId, ticket: TicketId) -> BackendResult<Read<Option<TypedTicket>>> {
         let select = |ledger: &SeatLedger| {
-            let (sale, ticket) = (ledger.event(event)?, ledger.ticket(event, ticket)?);
+            let sale = ledger.event(event)?;
+            let ticket = ledger.ticket(event, ticket)?;
             let ticket_type = ticket.ticket_type.and_then(|number| sale.terms().ticket_type(number).cloned());
             Some(TypedTicket { ticket, ticket_type })
         };
@@ -453,14 +455,15 @@ impl Local<'_> {
     pub(super) async fn join_list(self, event: EventId) -> BackendResult<Streamed<Option<Tree>>> {
         self.position().await?;
         let tree = self.service.tree_of(self.group, event).await;
-        let (list, count) = (self.service.lists().get(event), tree.as_ref().map_or(0, Tree::count));
+        let list = self.service.lists().get(event);
+        let count = tree.as_ref().map_or(0, Tree::count);
         let tiles = (0..count.div_ceil(TILE)).map(move |tile| list.tile(tile, count).map(|ids| pack(&ids)));
         Ok(Streamed { head: tree, more: Some(messages(tiles)) })
     }
 
     pub(super) async fn archive_counts(self) -> BackendResult<Read<ArchiveCounts>> {
-        let (found, due) =
-            (self.seats(|ledger| (ledger.events().count(), ledger.stubs().clone())).await?, self.service.due_for_archive(self.group));
+        let found = self.seats(|ledger| (ledger.events().count(), ledger.stubs().clone())).await?;
+        let due = self.service.due_for_archive(self.group);
         Ok(found.map(|(in_memory, stubs)| {
             let archived = stubs.all().filter(|stub: &&Stub| stub.is_archived).count();
             ArchiveCounts { in_memory, archived, files: stubs.files().count(), due, recalling: stubs.recalls().collect() }

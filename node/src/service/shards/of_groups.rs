@@ -142,7 +142,8 @@ impl Local<'_> {
         let status = self.service.group(self.group)?.status();
         let numbers = |nodes: Vec<NodeId>| nodes.iter().map(|node| node.0).collect();
         let leader = status.leader.filter(|_| status.role != Role::Stopped).map(|leader| leader.0);
-        let (voters, learners) = (numbers(status.voters), numbers(status.learners));
+        let voters = numbers(status.voters);
+        let learners = numbers(status.learners);
         self.done(GroupMembers { id: status.membership.into(), voters, learners, is_joint: status.is_joint, leader })
     }
 
@@ -185,7 +186,9 @@ impl Local<'_> {
     }
 
     pub(super) async fn journal(self, after: ChangeId, marks_end: bool) -> BackendResult<Read<JournalRows>> {
-        let (group, applied, feed) = (self.group, self.service.group(self.group)?.applied(), Arc::clone(&self.service.feed));
+        let group = self.group;
+        let applied = self.service.group(self.group)?.applied();
+        let feed = Arc::clone(&self.service.feed);
         let read = move || {
             let is_complete = marks_end && feed.journal().flush(group);
             let mut batch = feed.journal().read(after, applied, JOURNAL_BYTES).map_err(|gone| gone.oldest)?;
@@ -216,7 +219,8 @@ impl Local<'_> {
     }
 
     pub(super) async fn digest(self) -> BackendResult<Read<Option<[u8; 16]>>> {
-        let (position, group) = (self.position().await?, self.service.group(self.group)?);
+        let position = self.position().await?;
+        let group = self.service.group(self.group)?;
         let digest = group.digest_at(position.revision.index);
         Ok(position.map(|()| digest.map(u128::to_le_bytes)))
     }
@@ -231,7 +235,8 @@ impl Local<'_> {
 
     pub(super) async fn entries(self, first: u64, end: u64, bytes_max: usize) -> BackendResult<Read<Option<Vec<WireEntry>>>> {
         // Entries that are not applied may still be replaced.
-        let (position, history) = (self.position().await?, self.service.group(self.group)?.history());
+        let position = self.position().await?;
+        let history = self.service.group(self.group)?.history();
         let end = end.min(position.revision.index + 1);
         let entries = match blocking(move || history.entries(first..end, bytes_max)).await {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(position.map(|()| None)),
@@ -253,7 +258,8 @@ pub(super) fn messages(items: impl Iterator<Item = io::Result<Vec<u8>>> + Send +
 
 /// The messages of an answer, for a thread that may block.
 pub fn blocking_messages(more: Option<Messages>) -> impl Iterator<Item = io::Result<Vec<u8>>> + Send + use<> {
-    let (runtime, mut more) = (tokio::runtime::Handle::current(), more.unwrap_or_else(|| stream::empty().boxed()));
+    let runtime = tokio::runtime::Handle::current();
+    let mut more = more.unwrap_or_else(|| stream::empty().boxed());
     std::iter::from_fn(move || Some(runtime.block_on(more.next())?.map(Vec::from).map_err(io::Error::other)))
 }
 
@@ -281,7 +287,8 @@ impl Source for RemoteHistory {
         ask.cx.deadline += Duration::from_secs(60);
         let Streamed { head, more } = ask.snapshot().await.map_err(|failure| self.error(&failure))?;
         let Some(SnapshotHead { index, incarnation, digest, stamp }) = head else { return Ok(None) };
-        let (stamp, frames) = (Stamp::decode(&stamp[..]).map_err(io::Error::other)?, Box::new(blocking_messages(more)));
+        let stamp = Stamp::decode(&stamp[..]).map_err(io::Error::other)?;
+        let frames = Box::new(blocking_messages(more));
         Ok(Some(Snapshot { index, incarnation, digest: u128::from_le_bytes(digest), stamp, frames }))
     }
 

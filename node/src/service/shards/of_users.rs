@@ -116,7 +116,8 @@ impl Local<'_> {
     }
 
     pub(super) async fn people(self, users: Vec<UserId>) -> BackendResult<Read<Vec<Contact>>> {
-        let (position, mut people) = (self.position().await?, Vec::with_capacity(users.len()));
+        let position = self.position().await?;
+        let mut people = Vec::with_capacity(users.len());
         for batch in users.chunks(PEOPLE_BATCH) {
             {
                 let accounts = self.service.account_ledger(self.group)?.read();

@@ -89,7 +89,9 @@ impl Tickets for Service {
             };
             return Err(Failure::Rejected(Rejection::WrongState { detail: detail.into() }, revision));
         };
-        let (plan, seller, texts) = (self.layout(cx, event.event.plan).await?, self.mail.seller(), self.mail.texts().clone());
+        let plan = self.layout(cx, event.event.plan).await?;
+        let seller = self.mail.seller();
+        let texts = self.mail.texts().clone();
         let drawn = tokio::task::spawn_blocking(move || {
             let symbol = &Symbol::of(&code)?;
             let printed = Printed { texts: &texts, ticket: &view.ticket, event: &event.event, venue: &event.venue, plan: &plan, symbol };
@@ -164,7 +166,8 @@ impl Service {
     /// Tickets with their events, and with their current states in the events' groups. Where no holder responds, a ticket has the state
     /// that its owner's group knows.
     pub async fn ticket_views(&self, cx: Context, tickets: Vec<TicketRecord>, pending: bool) -> Vec<TicketView> {
-        let (cx, now) = (Context { freshness: Freshness::Local, ..with_half_the_time(cx) }, self.clock());
+        let cx = Context { freshness: Freshness::Local, ..with_half_the_time(cx) };
+        let now = self.clock();
         let valid = tickets.iter().filter(|ticket| admits(ticket.state(now))).map(|ticket| TicketEpoch {
             event: ticket.event,
             ticket: ticket.id,

@@ -201,10 +201,12 @@ mod tests {
 
     #[test]
     fn user_groups_take_turns_only_while_many_slots_wait_and_rounds_keep_up() {
-        let (mut turn, mut now) = (Cursor::default(), Instant::now());
+        let mut turn = Cursor::default();
+        let mut now = Instant::now();
         let busy: Vec<GroupId> = (0..BUSY_SLOTS as u32).map(|slot| GroupId(slot % 4)).collect();
         let mut after = |intervals: u32, waiting: &[GroupId], left_out: u32| {
-            (now, turn.slot) = (now + ROUND_INTERVAL * intervals, left_out);
+            now = now + ROUND_INTERVAL * intervals;
+            turn.slot = left_out;
             turn.receivers(waiting, now).iter().map(|group| group.0).collect::<Vec<_>>()
         };
         assert_eq!(after(0, &busy, 0), [0, 1, 2, 3], "the first delivery is immediate");
@@ -222,7 +224,9 @@ mod tests {
         let records: Vec<Delivery> = (1..=10).map(record).collect();
         let slots = u32::from(SLOT_COUNT);
         let mut arrived = vec![0; slots as usize];
-        let (mut first, mut rounds, mut failed) = (0, 0, 0);
+        let mut first = 0;
+        let mut rounds = 0;
+        let mut failed = 0;
         while arrived.iter().any(|last| *last < records.len()) {
             let left = |slot: u32| (1_u64..).zip(&records).skip(arrived[slot as usize]);
             let waiting = (first..slots).chain(0..first).filter(|slot| left(*slot).next().is_some());
@@ -243,7 +247,8 @@ mod tests {
                     }
                 }
             }
-            (first, rounds) = (next, rounds + 1);
+            first = next;
+            rounds = rounds + 1;
         }
         assert!(failed > 0 && rounds < 20, "{rounds} rounds");
     }

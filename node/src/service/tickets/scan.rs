@@ -101,7 +101,8 @@ impl Gates for Service {
             let apart = claims[from..].iter().take_while(|claim| claim.is_none_or(|claim| seen.insert(claim.ticket))).count();
             let wave = (from..from + apart).map(|at| {
                 let OfflineScan { nonce, at: scanned_at, direction, shown, is_refused } = &scans[at];
-                let (offline_at, claim) = (Some(*scanned_at), claims[at]);
+                let offline_at = Some(*scanned_at);
+                let claim = claims[at];
                 let made = GateScan { view: &view, gate: &gate, nonce, direction: *direction, shown, claim, offline_at, by };
                 let scan = Scan { doors: view.event.doors_before_delay(), is_refused: *is_refused, ..made.scan(*scanned_at) };
                 self.ticket_write(cx, event, made.request(), TicketAction::Scan(scan))

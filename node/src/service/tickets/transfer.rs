@@ -93,7 +93,8 @@ impl Service {
     /// Withdraws all offers of an account after all access to it has ended: an attacker may have made them. Those that cannot be withdrawn
     /// now are refused when they are accepted.
     pub async fn withdraw_all(&self, cx: Context, caller: Caller) {
-        let (user, now) = (caller.user, self.clock());
+        let user = caller.user;
+        let now = self.clock();
         let tickets = self.ask_user(cx, user).tickets_of(user, OFFERS_MAX).await.map(|read| read.value).unwrap_or_default();
         let offered: Vec<_> =
             tickets.iter().filter(|ticket| ticket.state(now) == TicketState::Offered).map(|ticket| (ticket.event, ticket.id)).collect();

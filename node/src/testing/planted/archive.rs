@@ -26,7 +26,8 @@ pub fn change(ledger: &SeatLedger, mut command: SeatCommand) -> Option<SeatComma
             *file = stubs.archived(*event)?.file.id;
         }
         SeatCommand::Archive(ArchiveCommand::Recall { event, file, .. }) if has("recall-overwrites") => {
-            let (event, file) = (*event, stubs.get(*event).filter(|stub| stub.file.id == *file)?.file);
+            let file = stubs.get(*event).filter(|stub| stub.file.id == *file)?.file;
+            let event = *event;
             return Some(SeatCommand::Archive(ArchiveCommand::Archive {
                 event,
                 file,

@@ -34,9 +34,11 @@ use crate::replica::Replica;
 use crate::replica::Replicas;
 
 pub fn wrap(replicas: &Replicas, machines: Machines) -> Machines {
-    let (events, users) = (replicas.events.clone(), replicas.users.clone());
+    let events = replicas.events.clone();
+    let users = replicas.users.clone();
     Arc::new(move |group| {
-        let (seats, has_accounts) = (events.get(&group).cloned(), users.contains_key(&group));
+        let seats = events.get(&group).cloned();
+        let has_accounts = users.contains_key(&group);
         Box::new(PlantedMachine { machine: machines(group), seats, has_accounts })
     })
 }

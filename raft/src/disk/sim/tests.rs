@@ -52,7 +52,8 @@ fn unsynced_writes_are_kept_lost_and_torn() {
 
 #[test]
 fn names_need_a_sync_of_their_directory() {
-    let (mut old, mut new) = (false, false);
+    let mut old = false;
+    let mut new = false;
     for seed in 0..64 {
         let disk = SimDisk::new();
         disk.create(Path::new("/d/a")).unwrap().sync_data().unwrap();

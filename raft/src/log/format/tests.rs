@@ -57,7 +57,8 @@ fn records_come_back_as_they_were_written() {
 
 #[test]
 fn checkpoints_come_back_as_they_were_written() {
-    let (mut builder, mut expected) = (FrameBuilder::default(), Vec::new());
+    let mut builder = FrameBuilder::default();
+    let mut expected = Vec::new();
     builder.start(3);
     for bits in 0..32u32 {
         let bit = |at: u32| bits >> at & 1 == 1;
@@ -81,7 +82,8 @@ fn checkpoints_come_back_as_they_were_written() {
 
 #[test]
 fn a_frame_of_another_segment_never_verifies() {
-    let (five, six) = (frame(5), frame(6));
+    let five = frame(5);
+    let six = frame(6);
     let header = Header::decode(&five).unwrap();
     let body = HEADER..HEADER + header.body_bytes as usize;
     assert!(header.matches(&five[body.clone()]));

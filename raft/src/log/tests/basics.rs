@@ -6,7 +6,8 @@ use super::*;
 #[test]
 fn entries_are_readable_at_once_and_acknowledged_after_one_sync() {
     let mut rig = TestLog::new();
-    let (acks, syncs) = (Acks::default(), rig.disk.syncs());
+    let acks = Acks::default();
+    let syncs = rig.disk.syncs();
     for group in 1..=3 {
         rig.group(group).append(entries(group, 1, 1..11, 50), acks.done(group));
         assert_eq!(read_all(&rig.group(group)), entries(group, 1, 1..11, 50));
@@ -121,7 +122,8 @@ fn purge_moves_the_start_also_beyond_the_end() {
 fn purge_truncate_and_committed_cause_no_sync_of_their_own() {
     let mut rig = TestLog::new();
     rig.append(1, entries(1, 1, 1..31, 100));
-    let (syncs, frames) = (rig.disk.syncs(), rig.log.stats().frames);
+    let syncs = rig.disk.syncs();
+    let frames = rig.log.stats().frames;
     let group = rig.group(1);
     for index in 2..25 {
         group.save_committed(id(1, index));
@@ -140,7 +142,8 @@ fn purge_truncate_and_committed_cause_no_sync_of_their_own() {
 #[test]
 fn what_can_wait_does_not_hold_up_what_cannot() {
     let mut rig = TestLog::new();
-    let (group, acks) = (rig.group(1), Acks::default());
+    let group = rig.group(1);
+    let acks = Acks::default();
     group.purge(id(1, 1));
     // Exactly as much as fits into one frame, so that the purge is taken from the queue alone.
     group.append(entries(1, 1, 2..10, 448), acks.done("entries"));
@@ -164,7 +167,8 @@ fn committed_is_never_beyond_the_last_entry() {
 fn wrong_appends_are_refused_and_change_nothing() {
     let mut rig = TestLog::new();
     rig.append(1, entries(1, 1, 1..6, 10));
-    let (group, acks) = (rig.group(1), Acks::default());
+    let group = rig.group(1);
+    let acks = Acks::default();
     group.append(entries(1, 1, 7..8, 10), acks.done(()));
     group.append(entries(1, 1, 5..8, 10), acks.done(()));
     group.append(vec![entry(1, 1, 6, 10), entry(1, 1, 8, 10)], acks.done(()));
@@ -197,7 +201,8 @@ fn a_large_append_becomes_several_frames_and_one_acknowledgement() {
 fn a_barrier_waits_for_what_is_held_back() {
     let mut rig = TestLog::new();
     rig.append(1, entries(1, 1, 1..9, 10));
-    let (group, acks) = (rig.group(1), Acks::default());
+    let group = rig.group(1);
+    let acks = Acks::default();
     group.truncate_after(Some(3));
     rig.settle();
     group.append(Vec::new(), acks.done(()));
@@ -232,8 +237,10 @@ fn a_dropped_group_is_gone_and_may_come_back() {
 #[test]
 fn callbacks_may_use_the_log() {
     let mut rig = TestLog::new();
-    let (group, acks) = (rig.group(1), Acks::default());
-    let (again, done) = (group.clone(), acks.done("second"));
+    let group = rig.group(1);
+    let acks = Acks::default();
+    let again = group.clone();
+    let done = acks.done("second");
     group.append(
         entries(1, 1, 1..2, 10),
         Box::new(move |result| {
@@ -248,7 +255,8 @@ fn callbacks_may_use_the_log() {
 #[test]
 fn a_closed_log_refuses_writes_but_completes_accepted_ones() {
     let mut rig = TestLog::new();
-    let (group, acks) = (rig.group(1), Acks::default());
+    let group = rig.group(1);
+    let acks = Acks::default();
     group.append(entries(1, 1, 1..4, 10), acks.done("before"));
     rig.log.handle.shared.close_with(LogError::Closed, false);
     group.append(entries(1, 1, 4..5, 10), acks.done("after"));

@@ -57,7 +57,9 @@ fn every_changed_byte_is_refused_or_harmless() {
     let last_frame = rig.writer.active.offset - 128..rig.writer.active.offset;
     rig.disk.kill();
     rig.disk.restart();
-    let (mut refused, mut harmless, mut torn) = (0, 0, 0);
+    let mut refused = 0;
+    let mut harmless = 0;
+    let mut torn = 0;
     for (number, path) in (1..).zip(segment_paths(&rig.disk)) {
         for offset in 0..rig.disk.content(&path).unwrap().len() as u64 {
             let copy = rig.disk.fork();
@@ -135,7 +137,8 @@ fn a_missing_segment_is_noticed() {
 #[test]
 fn a_file_cut_short_is_refused_unless_only_unused_bytes_are_gone() {
     let (rig, before, after) = build();
-    let (active, end) = (rig.writer.active.number, rig.writer.active.offset);
+    let active = rig.writer.active.number;
+    let end = rig.writer.active.offset;
     rig.disk.kill();
     rig.disk.restart();
     for (number, path) in (1..).zip(segment_paths(&rig.disk)) {
@@ -172,7 +175,8 @@ fn damage_under_a_running_log_is_seen_by_the_read() {
 #[test]
 fn a_torn_tail_is_dropped_and_the_log_continues() {
     let (rig, before, _) = build();
-    let (path, end) = (rig.log.handle.shared.segments.path(rig.writer.active.number), rig.writer.active.offset);
+    let path = rig.log.handle.shared.segments.path(rig.writer.active.number);
+    let end = rig.writer.active.offset;
     rig.disk.kill();
     rig.disk.restart();
     assert!(rig.disk.flip(&path, end - 100, 1));

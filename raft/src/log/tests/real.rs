@@ -30,7 +30,8 @@ fn many_threads_append_to_many_groups() {
         for group in 0..4 {
             for half in 0..2 {
                 // Two threads share a group and append in turns.
-                let (log, group_log) = (log.clone(), log.group(group));
+                let group_log = log.group(group);
+                let log = log.clone();
                 scope.spawn(move || {
                     let (acked, acks) = mpsc::channel();
                     for turn in (half..APPENDS).step_by(2) {

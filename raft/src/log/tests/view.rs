@@ -18,7 +18,9 @@ fn a_view_sees_what_a_start_would_and_changes_nothing() {
     rig.settle_all();
     assert!(matches!(view(&rig.disk), Err(LogError::InUse { .. })), "the log is open");
     let rig = rig.reopen(options());
-    let (state, all, disk) = (rig.group(1).state(), read_all(&rig.group(1)), rig.disk.clone());
+    let state = rig.group(1).state();
+    let all = read_all(&rig.group(1));
+    let disk = rig.disk.clone();
     drop(rig);
     let before: Vec<_> = segment_paths(&disk).iter().map(|path| disk.open(path).unwrap().size().unwrap()).collect();
 

@@ -53,7 +53,8 @@ impl Peers for PlantedPeers {
                 let vote = ask.vote;
                 let mut reply = self.0.call(lane, request).await?;
                 if let Some(reply::Body::Voted(voted)) = &mut reply.0.body {
-                    (voted.vote, voted.granted) = (vote, true);
+                    voted.vote = vote;
+                    voted.granted = true;
                 }
                 Ok(reply)
             }

@@ -10,7 +10,8 @@ use super::{PRICE, Shop};
 /// Buys at a node that crashes at `point`. The seat must be sold, and paid once.
 async fn a_purchase_survives(point: &str, method: &str) {
     let shop = Shop::open().await;
-    let (hold, key) = (shop.hold(3).await, new_key());
+    let hold = shop.hold(3).await;
+    let key = new_key();
     shop.arm(point).await;
     let _ = shop.try_pay(&hold, method, &key).await;
     shop.recover(point).await;
@@ -72,7 +73,8 @@ async fn after_the_reconciler_asked() {
 #[ignore = "campaign"]
 async fn after_a_decline() {
     let shop = Shop::open().await;
-    let (hold, key) = (shop.hold(4).await, new_key());
+    let hold = shop.hold(4).await;
+    let key = new_key();
     shop.arm("payment.after_authorize").await;
     assert!(shop.try_pay(&hold, "pm_test_declined", &key).await.is_none());
     shop.recover("payment.after_authorize").await;
@@ -118,7 +120,8 @@ async fn after_a_refund_is_sent() {
 #[ignore = "campaign"]
 async fn after_a_reservation_is_given_back() {
     let shop = Shop::open().await;
-    let (hold, key) = (shop.hold(6).await, new_key());
+    let hold = shop.hold(6).await;
+    let key = new_key();
     shop.arm("payment.after_settle").await;
     assert!(shop.try_pay(&hold, "pm_test_ok", &key).await.is_none());
     shop.cluster.provider().kill();
@@ -198,7 +201,8 @@ async fn after_a_sale_is_cancelled() {
     let buyer = people::as_person(&visitor, &people::log_in(&visitor, &ada.email, people::PASSWORD).await.expect(201));
     shop::buy(&buyer, &shop.event, 0).await;
     shop.arm("event.after_sale").await;
-    let (path, reason) = (format!("/event/{}/cancel", shop.event), json!({"reason": "The singer is ill."}));
+    let path = format!("/event/{}/cancel", shop.event);
+    let reason = json!({"reason": "The singer is ill."});
     let _ = shop.coordinator.post_to_dying(&path, &new_key(), &reason).await;
     shop.recover("event.after_sale").await;
     let email = shop.cluster.email_with(&ada.email, "Subject: Cancelled: ").await.expect("an e-mail about the cancellation");

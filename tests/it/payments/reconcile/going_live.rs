@@ -15,7 +15,8 @@ async fn the_checklist_passes_only_if_the_provider_behaves_and_never_sends_a_liv
     let key = folder.path().join("provider/key");
     fs::write(&key, "sk_test_1").expect("a file");
     let provider = Provider::start(folder.path(), Vec::new()).expect("a provider");
-    let (url, operator) = (provider.url(), Caller::default());
+    let url = provider.url();
+    let operator = Caller::default();
     let words = ["check", "stripe", "--url", &url, "--key-file", key.to_str().expect("text")];
     assert_eq!(operator.ok(&words).matches("\nok ").count(), 16);
     assert!(provider.ledger().await.iter().all(|line| line["status"] == "canceled" || line["refunded"] == 500));
@@ -38,7 +39,8 @@ async fn the_checklist_passes_only_if_the_provider_behaves_and_never_sends_a_liv
 #[tokio::test(flavor = "multi_thread")]
 async fn after_a_change_of_keys_test_orders_block_nothing_and_a_foreign_key_is_found() {
     let shop = Shop::open().await;
-    let (provider, order) = (shop.cluster.provider(), shop.buy(0, "pm_test_ok").await);
+    let provider = shop.cluster.provider();
+    let order = shop.buy(0, "pm_test_ok").await;
     shop.captured(&order).await;
     // Live mode has none of the objects of test mode.
     provider.kill();
@@ -55,7 +57,8 @@ async fn after_a_change_of_keys_test_orders_block_nothing_and_a_foreign_key_is_f
     let found = shop.cluster.json(&["check", "payments", "--live-since", since, "-o", "json"]).expect("both sides agree");
     assert_eq!((&found["payments"], &found["test_payments"]), (&json!(1), &json!(1)));
 
-    let (settings, path) = (fs::read_to_string(shop.cluster.config(1)).expect("a file"), shop.cluster.config(1).with_extension("new"));
+    let settings = fs::read_to_string(shop.cluster.config(1)).expect("a file");
+    let path = shop.cluster.config(1).with_extension("new");
     for (key, verdict) in [("pk_test_sandbox", "ok"), ("pk_test_other", "fail")] {
         fs::write(&path, settings.replace("\"sandbox\"", "\"stripe\"").replace("pk_test_sandbox", key)).expect("a file");
         let report = Caller::default().run(&["doctor", "--config", path.to_str().expect("text")]).out;

@@ -32,7 +32,8 @@ impl Shop {
 
     fn move_to(&mut self, node: u64) {
         let url = self.cluster.url(node);
-        (self.buyer, self.coordinator) = (self.buyer.moved_to(&url), self.coordinator.moved_to(&url));
+        self.buyer = self.buyer.moved_to(&url);
+        self.coordinator = self.coordinator.moved_to(&url);
     }
 
     /// Waits until a node has crashed at the point, and moves the clients to one of the other two. Returns the crashed node.
@@ -56,7 +57,8 @@ impl Shop {
 async fn another_leader_completes_the_operation() {
     let mut shop = Shop::open_with(Options { can_be_armed: true, ..Options::default() }).await;
     for (seat, (point, method)) in (0..).zip(PURCHASE) {
-        let (hold, key) = (shop.hold(seat).await, new_key());
+        let hold = shop.hold(seat).await;
+        let key = new_key();
         shop.arm_leader(point).await;
         let _ = shop.try_pay(&hold, method, &key).await;
         let dead = shop.leave(point).await;

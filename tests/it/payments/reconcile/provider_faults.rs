@@ -87,9 +87,11 @@ async fn money_that_moves_at_the_provider_reaches_the_tickets_without_webhooks()
     let cluster = Cluster::start(Options { nodes: 1, ..Options::default() }).expect("the node starts");
     let (coordinator, organiser) = people::organiser(&cluster, 1).await;
     let terms = Terms { more: json!({"refunds": {"who": "buyer"}}), ..Terms::free(SEATS).priced(PRICE) };
-    let (event, buyer) = (shop::put_on_sale(&coordinator, &terms).await, cluster.client(1, Role::Customer));
+    let event = shop::put_on_sale(&coordinator, &terms).await;
+    let buyer = cluster.client(1, Role::Customer);
     let shop = Shop { cluster, event, coordinator, buyer };
-    let (provider, sale) = (shop.cluster.provider(), format!("/event/{}/sale", shop.event));
+    let provider = shop.cluster.provider();
+    let sale = format!("/event/{}/sale", shop.event);
     shop.control("faults", json!({"lost_webhook": 1.0, "refund_fails_after_ms": 500})).await;
 
     let (refunded, payment) = shop.buy_two(0, "pm_test_ok").await;
@@ -138,7 +140,8 @@ async fn money_that_moves_at_the_provider_reaches_the_tickets_without_webhooks()
 async fn payments_wait_for_the_rate_limit_through_a_restart_unless_they_are_released() {
     let shop = Shop::open().await;
     shop.control("faults", json!({"too_many": 1.0})).await;
-    let (kept, released) = (shop.hold(0).await, shop.hold(1).await);
+    let kept = shop.hold(0).await;
+    let released = shop.hold(1).await;
     for hold in [&kept, &released] {
         let _ = shop.try_pay(hold, "pm_test_ok", &new_key()).await.expect("a response").expect(202);
         shop.see_hold("the queue", hold, |hold| hold["payment"] == "queued").await;

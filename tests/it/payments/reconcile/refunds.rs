@@ -11,7 +11,8 @@ async fn buyers_refund_by_the_policy_and_staff_refund_any_amount() {
     let shop = Shop::open().await;
     let held = shop::hold(&shop.buyer, &shop.event, &[1, 2]).await.expect(201);
     let order = shop::pay(&shop.buyer, &shop.event, &shop::id(&held)).await.expect(200);
-    let (order, ticket) = (shop::id(&order), order["tickets"][0].as_str().expect("a ticket").to_owned());
+    let ticket = order["tickets"][0].as_str().expect("a ticket").to_owned();
+    let order = shop::id(&order);
     shop.captured(&order).await;
     let refund = shop.buyer.post(&format!("/user/ticket/{ticket}/refund"), &json!({})).await.expect(201);
     assert_eq!((&refund["amount"]["amount"], &refund["tickets"]), (&json!(PRICE * 9 / 10), &json!([ticket])));
@@ -42,7 +43,8 @@ async fn tickets_are_refunded_in_amounts_that_the_provider_accepts() {
     let choice = json!({"seats": [0, 1, 2], "promo": "THREE"});
     let held = shop.buyer.post(&format!("/event/{event}/hold"), &choice).await.expect(201);
     let order = shop::pay(&shop.buyer, &event, &shop::id(&held)).await.expect(200);
-    let (order, ticket) = (shop::id(&order), order["tickets"][0].as_str().expect("a ticket").to_owned());
+    let ticket = order["tickets"][0].as_str().expect("a ticket").to_owned();
+    let order = shop::id(&order);
     shop.captured(&order).await;
     let refund = shop.buyer.post(&format!("/user/ticket/{ticket}/refund"), &json!({})).await.expect(201);
     assert_eq!(refund["amount"]["amount"], 6_660, "of 6.667 KWD");

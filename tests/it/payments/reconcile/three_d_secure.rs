@@ -12,7 +12,8 @@ use super::{PRICE, Shop};
 const AUTHENTICATION_TIMEOUT_S: u64 = 8;
 
 async fn at_the_bank(shop: &Shop, seat: u32) -> (String, String, String) {
-    let (hold, key) = (shop.hold(seat).await, new_key());
+    let hold = shop.hold(seat).await;
+    let key = new_key();
     let waits = shop.pay(&hold, "pm_test_3ds", &key).await.expect(202);
     let url = waits["next_action"]["url"].as_str().expect("where to go").to_owned();
     let seen = shop.see_hold("the next action", &hold, |hold| hold["payment"] == "requires_action").await;

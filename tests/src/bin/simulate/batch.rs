@@ -104,7 +104,8 @@ pub fn all(
     job: impl Fn(u64) -> Job + Sync,
     tell: impl FnMut(u64, &Report) -> bool + Send,
 ) -> anyhow::Result<()> {
-    let (next, tell) = (AtomicU64::new(seeds.start), Mutex::new(tell));
+    let next = AtomicU64::new(seeds.start);
+    let tell = Mutex::new(tell);
     let work = || -> anyhow::Result<()> {
         loop {
             let seed = next.fetch_add(1, Ordering::SeqCst);

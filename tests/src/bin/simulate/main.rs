@@ -117,7 +117,9 @@ fn planted(cli: &Cli) -> anyhow::Result<bool> {
 
 fn many(cli: &Cli) -> anyhow::Result<bool> {
     let since = Instant::now();
-    let (mut total, mut broken, mut runs) = (Report::default(), 0_u64, 0_u64);
+    let mut total = Report::default();
+    let mut broken = 0_u64;
+    let mut runs = 0_u64;
     let job = |seed| Job { seed, secs: cli.secs, plant: cli.plant.clone() };
     let twice_every = if cli.twice { 1 } else { 20 };
     batch::all(cli.from..cli.from + cli.seeds, cli.jobs, twice_every, job, |seed, report| {
@@ -133,7 +135,8 @@ fn many(cli: &Cli) -> anyhow::Result<bool> {
         }
         true
     })?;
-    let (real, simulated) = (since.elapsed().as_secs_f64(), total.simulated_ms as f64 / 1000.0);
+    let real = since.elapsed().as_secs_f64();
+    let simulated = total.simulated_ms as f64 / 1000.0;
     println!(
         "{runs} seeds, {broken} broken; {:.2} simulated hours in {real:.0} s = {:.0} times real time; {} faults, {} writes acknowledged",
         simulated / 3600.0,

@@ -55,7 +55,8 @@ impl Growth {
 
     /// Checks that the growth ends, now that there are no faults.
     pub async fn finish(self) {
-        let (world, until) = (&self.operator.world, Instant::now() + FINISH_MAX);
+        let world = &self.operator.world;
+        let until = Instant::now() + FINISH_MAX;
         while !self.is_done() && !world.trace.is_broken() {
             if Instant::now() > until {
                 let cx = context(&self.operator.rng, Freshness::Local);
@@ -71,7 +72,9 @@ impl Growth {
 
 impl Operator {
     async fn run(self: Arc<Self>) {
-        let (world, rng, founders) = (&self.world, &self.rng, self.world.options.nodes);
+        let world = &self.world;
+        let rng = &self.rng;
+        let founders = self.world.options.nodes;
         // Invitations are numbered after the founders, which the first leader registers.
         self.wait_for(founders, |_| true).await;
         let mut tokens = Vec::new();
@@ -92,7 +95,8 @@ impl Operator {
     }
 
     async fn add(&self, node: u64, token: &str) {
-        let (world, rng) = (&self.world, &self.rng);
+        let world = &self.world;
+        let rng = &self.rng;
         sleep(Duration::from_millis(rng.below(1_500))).await;
         let joined = members::join(world, rng, node, token).await;
         self.maybe_crash(30);
@@ -105,7 +109,8 @@ impl Operator {
     }
 
     async fn remove(&self, node: u64) {
-        let (world, rng) = (&self.world, &self.rng);
+        let world = &self.world;
+        let rng = &self.rng;
         sleep(Duration::from_millis(rng.below(1_000))).await;
         while !self.is_known(node, |member| member.state == MemberState::Removed) {
             // Each attempt has a new key, because a refusal is repeated for the old one.
@@ -131,7 +136,8 @@ impl Operator {
 
     /// With this probability per thousand, crashes the catalog's leader, which changes the members, or the leader of any group.
     fn maybe_crash(&self, chance: u64) {
-        let (world, rng) = (&self.world, &self.rng);
+        let world = &self.world;
+        let rng = &self.rng;
         let group = if rng.per_mille(500) { Some(CATALOG) } else { rng.pick(&world.groups().collect::<Vec<_>>()) };
         let victim = group.and_then(|group| world.leader(group));
         if let Some(node) = victim.filter(|_| self.may_crash.load(Ordering::Relaxed) && rng.per_mille(chance)) {

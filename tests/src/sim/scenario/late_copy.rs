@@ -32,7 +32,9 @@ pub async fn run(world: &World) -> Option<()> {
         op: Op::Hold(event, vec![SeatIndex(0)], round),
         invoked_us: world.trace.now_us(),
     };
-    let (first, second, late) = (buyer(), buyer(), buyer());
+    let first = buyer();
+    let second = buyer();
+    let late = buyer();
 
     world.trace.log(|| format!("an event sells out while node {behind} hears nothing"));
     world.net.cut(leader, behind);
@@ -49,6 +51,7 @@ pub async fn run(world: &World) -> Option<()> {
 }
 
 async fn send(world: &World, rng: &Rng, node: u64, intent: &Intent) -> Option<BackendResult<Done>> {
-    let (cx, intent) = (context(rng, Freshness::Local), intent.clone());
+    let cx = context(rng, Freshness::Local);
+    let intent = intent.clone();
     world.ask(node, |backend| async move { perform(backend.as_ref(), cx, intent).await.map(|(done, _)| done) }).await
 }

@@ -43,7 +43,8 @@ pub struct Past {
 impl Past {
     /// Puts the event on sale, buys its seats, and moves its start to the next moment.
     pub async fn open(world: &Arc<World>, history: &Arc<History>) -> Self {
-        let (rng, event) = (Rng::new(world.options.seed, "staff"), stage::put_on_sale(world, "past", 1, ORDERS, PRICE).await[0]);
+        let rng = Rng::new(world.options.seed, "staff");
+        let event = stage::put_on_sale(world, "past", 1, ORDERS, PRICE).await[0];
         let buyer = UserId::new(BEGIN_US / 1000, Slot::new(9), u128::from(rng.next()));
         let mut past = Self { event, world: Arc::clone(world), rng, history: Arc::clone(history), buyer, orders: Vec::new() };
         // A hold before the sale has opened is refused, and so is every repeat of it.
@@ -64,7 +65,9 @@ impl Past {
 
     /// Archives the event until it is stopped. Sometimes it recalls the event, or gives it a new date.
     pub async fn act_as_operator(self: Arc<Self>, stop: Arc<AtomicBool>) {
-        let (world, rng, event) = (&self.world, &self.rng, self.event);
+        let world = &self.world;
+        let rng = &self.rng;
+        let event = self.event;
         let mut late = Vec::new();
         while !stop.load(Ordering::Relaxed) {
             sleep(Duration::from_millis(rng.range(1, world.options.think_ms))).await;
@@ -87,7 +90,9 @@ impl Past {
 
     /// Reads and refunds the orders until it is stopped.
     pub async fn act_as_staff(self: Arc<Self>, stop: Arc<AtomicBool>) {
-        let (world, history, rng) = (&self.world, &self.history, &self.rng);
+        let world = &self.world;
+        let history = &self.history;
+        let rng = &self.rng;
         while !stop.load(Ordering::Relaxed) {
             sleep(Duration::from_millis(rng.range(1, world.options.think_ms.max(1000)))).await;
             let Some((hold, order)) = rng.pick(&self.orders) else { return };
@@ -152,7 +157,8 @@ impl Past {
         let event = self.event;
         let created = self.world.inspect(node, |live| live.catalog(|catalog| catalog.event(event).cloned())).flatten();
         let commands = |ledger: &SeatLedger| {
-            let (created, file) = (created?, ledger.stubs().archived(event)?.file);
+            let created = created?;
+            let file = ledger.stubs().archived(event)?.file;
             let bytes = archive_files::content(&self.world, node, ledger, event)?;
             Some(vec![
                 SeatCommand::CreateEvent { event, plan: created.plan, terms: created.terms },
@@ -167,7 +173,9 @@ impl Past {
     pub(super) async fn propose(&self, node: u64, commands: &[SeatCommand]) {
         let Some(group) = self.world.inspect(node, |live| live.raft().group(self.world.event_group(self.event))).flatten() else { return };
         for command in commands {
-            let (group, bytes, deadline) = (group.clone(), SeatLedger::encode_command(command), Instant::now() + Duration::from_secs(3));
+            let group = group.clone();
+            let bytes = SeatLedger::encode_command(command);
+            let deadline = Instant::now() + Duration::from_secs(3);
             let _ = self.world.ask(node, |_| async move { group.propose(bytes.into(), deadline).await }).await;
             let has_both = |ledger: &SeatLedger| ledger.event(self.event).is_some() && ledger.stubs().archived(self.event).is_some();
             if self.world.up().into_iter().any(|node| self.inspect(node, has_both) == Some(true)) {
@@ -201,7 +209,9 @@ fn in_ms(world: &World, ms: u64) -> Timestamp {
 }
 
 async fn move_start(backend: Arc<dyn Backend>, rng: Rng, event: EventId, starts_at: Timestamp) -> BackendResult<()> {
-    let (cx, caller, request) = (context(&rng, Freshness::Linearizable), stage::coordinator(), fresh_request(&rng));
+    let cx = context(&rng, Freshness::Linearizable);
+    let caller = stage::coordinator();
+    let request = fresh_request(&rng);
     let mut event = Arc::unwrap_or_clone(backend.event(cx, Some(caller), event).await?.value.event);
     event.move_start(starts_at);
     backend.save_event(WriteContext { cx, caller, request }, stage::input(event)).await.map(drop)

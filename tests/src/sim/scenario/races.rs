@@ -61,7 +61,8 @@ async fn repeat_old_commands(past: &Past) {
 async fn while_archiving(past: &Past, meanwhile: impl Future<Output = ()>) {
     let world = &past.world;
     refund_and_settle(past).await;
-    let (node, holders) = (any_holder(past), past.holders());
+    let node = any_holder(past);
+    let holders = past.holders();
     world.net.stall(node, holders.iter().chain(&holders).copied().skip_while(|holder| *holder != node).nth(1).unwrap_or(node));
     let cx = Context { deadline: std::time::Instant::now() + STALLED_MAX, ..context(&past.rng, Freshness::Local) };
     let overtake = async {
@@ -99,8 +100,10 @@ async fn refund_and_settle(past: &Past) {
 
 /// Adds a node to the shard of the event, and waits until it votes in the event's group.
 async fn add_node(past: &Past) {
-    let (world, rng) = (&past.world, &past.rng);
-    let (node, group) = (world.options.nodes + 1, world.event_group(past.event));
+    let world = &past.world;
+    let rng = &past.rng;
+    let node = world.options.nodes + 1;
+    let group = world.event_group(past.event);
     let token = members::invite(world, rng, node, world.shard_of(world.holders(group)[0])).await;
     members::start(world, rng, members::join(world, rng, node, &token).await).await;
     let votes = || world.inspect(node, |live| live.raft().group(group).is_some_and(|group| group.status().voters.contains(&NodeId(node))));

@@ -36,7 +36,8 @@ impl Nemesis {
         let Ok(events) = timeout(STAGE_MAX, stage::set(&world, "revert")).await else {
             return world.trace.violation("stuck", "no new event is on sale, although there are no faults".to_owned());
         };
-        let (event, group) = (events[0], world.event_group(events[0]));
+        let event = events[0];
+        let group = world.event_group(events[0]);
         let up = world.up_with(group);
         let leader = world.leader(group).filter(|_| self.rng.per_mille(750));
         let Some(node) = leader.or(self.rng.pick(&up)) else { return };
@@ -57,7 +58,8 @@ impl Nemesis {
             Ok(saved) => saved,
             Err(error) => return world.trace.violation("refused_to_start", format!("the stand-in of node {node}: {error:#}")),
         };
-        let (first, second) = (self.buyer(event), self.buyer(event));
+        let first = self.buyer(event);
+        let second = self.buyer(event);
         // A leader that is asked before it reaches a peer has filled its log again by then.
         let early = self.rng.per_mille(600).then(|| self.hold(Arc::clone(&original), &second));
         let is_sold = self.hold_until_sold(node, &first).await;
@@ -89,7 +91,8 @@ impl Nemesis {
     /// Repeats a request at a node. Returns whether the buyer got the seat.
     async fn hold_until_sold(&self, node: u64, intent: &Intent) -> bool {
         for _ in 0..TRIES {
-            let (cx, intent) = (context(&self.rng, Freshness::Local), intent.clone());
+            let cx = context(&self.rng, Freshness::Local);
+            let intent = intent.clone();
             if let Some(Ok(_)) = self.world.ask(node, |backend| async move { perform(backend.as_ref(), cx, intent).await }).await {
                 return true;
             }

@@ -26,7 +26,8 @@ fn person(number: u64) -> PersonId {
 fn joined(early: u64, late: u64) -> QueueRecord {
     let mut people: Vec<PersonId> = (0..early + late).map(person).collect();
     people[1] = people[0];
-    let (mut tree, mut list) = (Tree::default(), Hash::default());
+    let mut tree = Tree::default();
+    let mut list = Hash::default();
     for (number, &person) in (0..).zip(&people) {
         if number == early {
             list = tree.root();
@@ -34,8 +35,10 @@ fn joined(early: u64, late: u64) -> QueueRecord {
         tree.push(person);
     }
     let root = tree.root();
-    let (draw, as_of) = (drawn(early, list), CLOSED.plus(Millis::from_mins(9)));
-    let (closes_at, count) = (draw.closes_at, early + late);
+    let draw = drawn(early, list);
+    let as_of = CLOSED.plus(Millis::from_mins(9));
+    let closes_at = draw.closes_at;
+    let count = early + late;
     let state = PublishedQueue { is_closed: true, closes_at, count, early, root, threshold: 0, incarnation: 0, as_of };
     let at_close = PublishedQueue { count: early, root: list, as_of: CLOSED, ..state.clone() };
     let closed = QueueDraw { draw: None, ..draw.clone() };
@@ -48,8 +51,10 @@ fn joined(early: u64, late: u64) -> QueueRecord {
 fn drawn(early: u64, root: Hash) -> QueueDraw {
     let signature: Signature = SIGNATURE.parse().unwrap();
     let seed = seed(&SECRET, &root, early, &signature.value());
-    let (beacon_value, beacon_signature) = (Some(signature.value()), Some(signature));
-    let (before, commitment) = (|seconds: u64| Timestamp(CLOSED.0 - seconds * 1_000_000), commitment(&SECRET));
+    let beacon_value = Some(signature.value());
+    let beacon_signature = Some(signature);
+    let before = |seconds: u64| Timestamp(CLOSED.0 - seconds * 1_000_000);
+    let commitment = commitment(&SECRET);
     let created = QueueCloseTime { at: before(900), joined: 0, closes_at: before(300), commitment, cause: CloseCause::Created };
     let postponed = QueueCloseTime { at: before(600), joined: 2, closes_at: before(10), commitment, cause: CloseCause::Postponed };
     let beacon = Some(drand::NAME.into());
@@ -176,13 +181,25 @@ fn a_steered_draw_is_found() {
         (|record| record.result().beacon_signature = None, "disagree about the beacon"),
         (|record| record.draw.terms.beacon = Some("lottery".into()), "disagree about the beacon"),
         (|record| record.closing().at.0 += 1, "selects round 1001"),
-        (|record| (record.closing().at.0, record.closing().beacon_round) = (CLOSED.0 + 1, Some(1001)), "not the one of round 1001"),
+        (
+            |record| {
+                record.closing().at.0 = CLOSED.0 + 1;
+                record.closing().beacon_round = Some(1001);
+            },
+            "not the one of round 1001",
+        ),
         (|record| record.closing().at.0 -= 1, "before its time"),
         (|record| record.draw.closing = None, "before the list was closed"),
         (|record| record.draw.closes.clear(), "not announced before anyone joined"),
         (|record| record.draw.closes[0].joined = 1, "not announced before anyone joined"),
         (|record| record.draw.closes[0].closes_at = CLOSED, "moved to an earlier time"),
-        (|record| (record.draw.closes[0].closes_at, record.draw.closes[1].cause) = (CLOSED, CloseCause::ClockReset), "an earlier time"),
+        (
+            |record| {
+                record.draw.closes[0].closes_at = CLOSED;
+                record.draw.closes[1].cause = CloseCause::ClockReset;
+            },
+            "an earlier time",
+        ),
         (|record| record.draw.closes[0].commitment = SECRET, "changed without a restore"),
         (|record| record.draw.closes_at.0 -= 1, "not the one that was announced last"),
         (|record| record.draw.closes[1].joined = 31, "after the list was closed"),
@@ -216,7 +233,8 @@ fn terms_from_after_the_draw_show_nothing_about_the_time_before() {
 
 /// A draw that is consistent in itself, with a point of the curve that is not drand's signature.
 fn invent_a_value(record: &mut QueueRecord) {
-    let (closing, result) = (*record.closing(), record.result());
+    let closing = *record.closing();
+    let result = record.result();
     let signature = result.beacon_signature.as_mut().unwrap();
     signature.0[0] ^= 0x20;
     result.seed = seed(&SECRET, &closing.root, closing.early, &signature.value());
@@ -253,8 +271,10 @@ fn a_swapped_tile_is_found() {
 #[test]
 fn what_cannot_be_checked_is_named() {
     let mut record = joined(30, 10);
-    (record.saved_state().root, record.saved_state().incarnation) = (SECRET, 7);
-    (record.saved_terms(2).commitment, record.saved_terms(2).incarnation) = (SECRET, 7);
+    record.saved_state().root = SECRET;
+    record.saved_state().incarnation = 7;
+    record.saved_terms(2).commitment = SECRET;
+    record.saved_terms(2).incarnation = 7;
     record.draw.draw = None;
     let audit = record.clone().audit(Some(person(99)));
     assert_eq!((audit.violations.len(), audit.unchecked.len(), audit.has_saved_closing), (0, 4, false), "{audit:?}");
@@ -274,7 +294,8 @@ fn the_client_reads_what_the_api_writes() {
         serde_json::from_value(serde_json::to_value(value).unwrap()).unwrap()
     }
     let record = entered(joined(30, 10), 3);
-    let (closing, result) = (record.draw.closing.unwrap(), record.draw.draw.clone().unwrap());
+    let closing = record.draw.closing.unwrap();
+    let result = record.draw.draw.clone().unwrap();
     let terms = QueueTerms {
         closes_at: record.draw.closes_at,
         identities: vec![Identity::Mail],

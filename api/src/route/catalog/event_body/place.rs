@@ -92,7 +92,8 @@ pub async fn resolve(
         }
         Some(object) => {
             if let Some(Imported { plan, warnings }) = uploaded_plan(check, object).await? {
-                (place.new_plan, place.warnings) = (Some(plan), warnings);
+                place.new_plan = Some(plan);
+                place.warnings = warnings;
             }
             None
         }

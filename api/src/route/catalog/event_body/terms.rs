@@ -121,8 +121,14 @@ pub fn apply(body: &EventBody, check: &mut Check, event: &mut Event, hold_ttl_mi
     terms.orphan_rule = body.orphan_rule.unwrap_or(terms.orphan_rule);
     match (&body.on_sale_at, body.open_sale) {
         (Some(Some(_)), Some(false)) => check.add_problem("/open_sale", "conflict", "must not be false if on_sale_at is set"),
-        (Some(Some(text)), _) => (terms.opens_at, terms.opens_by_hand) = (Some(check.timestamp("/on_sale_at", text)), false),
-        (_, Some(false)) => (terms.opens_at, terms.opens_by_hand) = (None, true),
+        (Some(Some(text)), _) => {
+            terms.opens_at = Some(check.timestamp("/on_sale_at", text));
+            terms.opens_by_hand = false;
+        }
+        (_, Some(false)) => {
+            terms.opens_at = None;
+            terms.opens_by_hand = true;
+        }
         (time, open) => {
             terms.opens_at = terms.opens_at.filter(|_| time.is_none());
             terms.opens_by_hand &= open.is_none();
@@ -215,7 +221,8 @@ impl RefundPolicyBody {
             Some(Err(_)) => check.add_problem("/refunds/who", "invalid", "must be staff, buyer or nobody"),
             None => (),
         }
-        let (until, hours) = (self.until.as_ref().and_then(Option::as_deref), self.until_hours_before.flatten());
+        let until = self.until.as_ref().and_then(Option::as_deref);
+        let hours = self.until_hours_before.flatten();
         if until.is_some() && hours.is_some() {
             check.add_problem("/refunds/until", "conflict", "must not be combined with until_hours_before");
         }

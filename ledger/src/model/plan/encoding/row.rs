@@ -166,18 +166,21 @@ fn read_runs(runs: &[u32], seats: usize) -> Result<Vec<u32>, CodecError> {
 }
 
 fn second_differences(values: impl Iterator<Item = i32>) -> Vec<i32> {
-    let (mut last, mut last_step) = (0_i32, 0_i32);
+    let mut last = 0_i32;
+    let mut last_step = 0_i32;
     let difference = |value: i32| {
         let step = value.wrapping_sub(last);
         let difference = step.wrapping_sub(last_step);
-        (last, last_step) = (value, step);
+        last = value;
+        last_step = step;
         difference
     };
     values.map(difference).collect()
 }
 
 fn sums(differences: &[i32]) -> impl Iterator<Item = i32> {
-    let (mut last, mut step) = (0_i32, 0_i32);
+    let mut last = 0_i32;
+    let mut step = 0_i32;
     differences.iter().map(move |&difference| {
         step = step.wrapping_add(difference);
         last = last.wrapping_add(step);

@@ -13,7 +13,8 @@ use proptest::prelude::*;
 fn bowl(sections: u32, rows: u32, seats: u32) -> Plan {
     let seat = |section: u32, row: u32, seat: u32| {
         let along = (section * seats + seat) as i32;
-        let (across, radius) = (along % 2000 - 1000, 5000 + row as i32 * 80);
+        let across = along % 2000 - 1000;
+        let radius = 5000 + row as i32 * 80;
         let at = Point { x: across * 50, y: radius - across * across / (2 * radius) };
         Seat { name: (seat + 1).to_string(), level: LevelIndex((section % 4) as u16), at, kind: SeatKind::Standard }
     };
@@ -85,7 +86,8 @@ proptest! {
 
 /// An encoded plan with one section of these rows.
 fn of_rows(rows: &[PackedRow]) -> Vec<u8> {
-    let (no_levels, no_areas): ([Level; 0], [Area; 0]) = ([], []);
+    let no_levels: [Level; 0] = [];
+    let no_areas: [Area; 0] = [];
     let sections = [("S", rows)];
     let mut bytes = vec![VERSION];
     write_record(&("", no_levels, sections, no_areas, Point::default()), &mut bytes);
@@ -110,7 +112,13 @@ fn hostile_plans_are_refused_cheaply() {
         ("rows", of_rows(&many_rows)),
         ("seats", row(|row| row.seats = u32::MAX)),
         ("names", row(|row| row.names = vec!["1".to_string()])),
-        ("numbers", row(|row| (row.first, row.step) = (1, -1))),
+        (
+            "numbers",
+            row(|row| {
+                row.first = 1;
+                row.step = -1;
+            }),
+        ),
         ("long prefix", row(|row| row.prefix = "x".repeat(121))),
         ("long name", row(|row| row.name = "x".repeat(121))),
         ("levels short", row(|row| row.levels = vec![0, 2])),

@@ -101,8 +101,9 @@ struct SaleResult {
 /// Sells all seats. `drawn` people joined early, `late` others join in second `late_at`, and a share of all of them stays away.
 fn sale(drawn: u64, (late, late_at): (u64, u64), stay_away: f64, habits: BuyerBehaviour) -> SaleResult {
     let terms = terms(habits.active_max, habits.rate_max, habits.session);
-    let (mut random, mut admission, mut result) =
-        (Random(fastrand::Rng::with_seed(1)), Admission::new(habits.rate_max), SaleResult::default());
+    let mut random = Random(fastrand::Rng::with_seed(1));
+    let mut admission = Admission::new(habits.rate_max);
+    let mut result = SaleResult::default();
     if drawn == 0 {
         admission.threshold = FIRST_LATE;
     }
@@ -116,7 +117,9 @@ fn sale(drawn: u64, (late, late_at): (u64, u64), stay_away: f64, habits: BuyerBe
         is_slow: false,
         is_paused: false,
     };
-    let (mut now, mut sold, mut below) = (0, 0, 0);
+    let mut now = 0;
+    let mut sold = 0;
+    let mut below = 0;
     let mut arrivals = BTreeMap::<u64, u32>::new();
     let mut plans = BinaryHeap::<Reverse<(u64, Event, u32, u32)>>::new();
     while sold < SEATS {
@@ -142,8 +145,14 @@ fn sale(drawn: u64, (late, late_at): (u64, u64), stay_away: f64, habits: BuyerBe
                     };
                     plans.push(Reverse((at, event, count, second)));
                 }
-                Event::Pay => (sold, crowd.holding) = (sold + count, crowd.holding - 1),
-                Event::Abandon => (crowd.free, crowd.holding) = (crowd.free + count, crowd.holding - 1),
+                Event::Pay => {
+                    sold = sold + count;
+                    crowd.holding = crowd.holding - 1;
+                }
+                Event::Abandon => {
+                    crowd.free += count;
+                    crowd.holding -= 1;
+                }
             }
         }
         for (at, percent) in result.sold_at.iter_mut().zip([90, 99, 100]) {

@@ -176,8 +176,8 @@ impl EventSale {
         let offers = entries.iter().filter(|entry| entry.offer.is_some()).count();
         let view = |(at, entry): (usize, &WaitlistEntry)| {
             let Waiting { user, quantity, max_price, .. } = entry.waiting;
-            let (position, offer) =
-                ((at + 1).checked_sub(offers).filter(|_| entry.offer.is_none()), entry.offer.and_then(|hold| self.hold(hold, now)));
+            let position = (at + 1).checked_sub(offers).filter(|_| entry.offer.is_none());
+            let offer = entry.offer.and_then(|hold| self.hold(hold, now));
             (user, WaitlistView { quantity, max_price, position, offer })
         };
         entries.into_iter().enumerate().map(view).collect()
@@ -285,7 +285,8 @@ impl Transaction<'_> {
     }
 
     fn set_place(&mut self, position: u64, place: Option<ListedPlace>) {
-        let (event, places) = (self.sale.id, &mut self.sale.waitlist.places);
+        let event = self.sale.id;
+        let places = &mut self.sale.waitlist.places;
         let old = match place {
             Some(place) => places.insert(position, place),
             None => places.remove(&position),
@@ -300,7 +301,8 @@ impl Transaction<'_> {
 
     /// Stores when the sale ends.
     pub(crate) fn set_sales_end(&mut self, end: Option<Timestamp>) {
-        let (event, known) = (self.sale.id, self.sale.waitlist.sales_end);
+        let event = self.sale.id;
+        let known = self.sale.waitlist.sales_end;
         if end != known {
             self.digest.remove(hash_end(event, known));
             self.digest.add(hash_end(event, end));

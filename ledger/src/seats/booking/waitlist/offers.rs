@@ -36,7 +36,8 @@ impl Transaction<'_> {
     pub(crate) fn offer_seats(&mut self) {
         self.mark_sold_out();
         while core::mem::take(&mut self.sale.waitlist.is_outdated) && self.has_offers() {
-            let (prices, limits) = (self.sale.prices(), (self.user_limit(), self.sale.terms.abandoned_holds_max));
+            let prices = self.sale.prices();
+            let limits = (self.user_limit(), self.sale.terms.abandoned_holds_max);
             self.sale.waitlist.lines.update(prices.to_vec(), limits, self.now.steady);
             let mut turns: BTreeMap<Waiting, Line> = self.sale.waitlist.lines.firsts().collect();
             let mut unfit = BTreeSet::new();
@@ -96,7 +97,8 @@ impl Transaction<'_> {
     }
 
     fn make_offer(&mut self, entry: WaitlistEntry, picked: Picked) -> Result<(), Rejection> {
-        let (event, user) = (self.sale.id, entry.waiting.user);
+        let event = self.sale.id;
+        let user = entry.waiting.user;
         // The same on every replica. Offers to one buyer at the same time differ in the number of holds.
         let hash = RecordHasher::new(OFFER).u128(event.0).u128(user.0).u64(self.now.steady.0).u64(self.sale.holds.len() as u64).finish();
         let hold = HoldId::new(self.now.at.as_millis(), event.slot(), hash);
@@ -109,7 +111,8 @@ impl Transaction<'_> {
     /// How long a new offer lasts. It ends with the sale, but leaves as much time to pay as any other hold. Until most seats are paid
     /// for, it lasts no longer than a hold: otherwise anyone could hold all seats, and release them to their own entries for a day.
     pub(crate) fn offer_time(&self) -> Millis {
-        let (terms, left) = (&self.sale.terms, self.sale.waitlist.sales_end.map(|end| end.since(self.now.clock)));
+        let terms = &self.sale.terms;
+        let left = self.sale.waitlist.sales_end.map(|end| end.since(self.now.clock));
         let usual = Millis(left.map_or(0, |left| left.0 / OFFER_PARTS)).clamp(OFFER_TIMES.0, OFFER_TIMES.1);
         let totals = &self.sale.totals;
         let is_mostly_sold = totals.sold > totals.held.saturating_add(totals.available);
