@@ -5,7 +5,7 @@
 //! | effect | place |
 //! |---|---|
 //! | money | `Wire::post` in `payments/stripe/wire.rs` |
-//! | e-mails | `State::send` in `service/mail/mod.rs` |
+//! | e-mails | `State::send` in `service/mail.rs` |
 //! | webhooks | `call_webhook` in `service/changes/webhooks.rs` |
 //! | the bucket of images | `Store::write` in `media/store.rs` |
 //! | backups | `run` in `service/backup/jobs_worker.rs` |

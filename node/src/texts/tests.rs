@@ -76,7 +76,7 @@ fn the_code_has_no_words_of_its_own_and_names_only_texts_that_exist() {
         include_str!("../mail/notices.rs"),
         include_str!("../mail/incidents.rs"),
         include_str!("../service/mail/notices.rs"),
-        include_str!("../tickets/mod.rs"),
+        include_str!("../tickets.rs"),
         include_str!("../tickets/pdf.rs"),
     ];
     let lines = sources.into_iter().flat_map(|source| source.lines().take_while(|line| !line.ends_with("(test)]")));

@@ -1,6 +1,6 @@
 //! Tests of the log on the simulated disk, and of its threads on the real one.
 //!
-//! Each guarantee in `log/mod.rs` has a test: `crash` cuts the power at every operation of a random workload, `damage` changes every byte
+//! Each guarantee in `log.rs` has a test: `crash` cuts the power at every operation of a random workload, `damage` changes every byte
 //! of a log (only a change in the very last frame can go unnoticed, because it looks like a torn tail; after a clean close, that frame is
 //! empty), `full` fills the disk, `reclaim` tests the reuse of old segments, and `model` compares the log with a simple map.
 

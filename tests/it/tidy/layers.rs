@@ -56,7 +56,7 @@ fn modules_import_only_lower_layers() {
                 complaints.push(format!("{path}: a new module: say in tidy/layers.rs after which ones it comes"));
                 continue;
             };
-            let parent = module.trim_end_matches("::mod").rsplit_once("::").map_or(String::new(), |(parent, _)| format!("{parent}::"));
+            let parent = module.rsplit_once("::").map_or(String::new(), |(parent, _)| format!("{parent}::"));
             let code = production_code(&text).replace("use super::", &format!("use crate::{parent}"));
             for name in imported(&code).iter().filter(|name| layer(name) > Some(own)) {
                 complaints.push(format!("{path}: imports {name}, which comes after {} in tidy/layers.rs", order[own]));

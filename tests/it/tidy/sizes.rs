@@ -74,13 +74,8 @@ fn every_file_is_part_of_a_crate() {
         if is_root || is_test_root {
             continue;
         }
-        let (name, parents) = if stem == "mod" {
-            let (above, name) = folder.rsplit_once('/').expect("a module lies below a crate");
-            (name, [format!("{above}/mod.rs"), format!("{above}/lib.rs"), format!("{above}/main.rs"), format!("{above}.rs")])
-        } else {
-            (stem, [format!("{folder}/mod.rs"), format!("{folder}/lib.rs"), format!("{folder}/main.rs"), format!("{folder}.rs")])
-        };
-        let declared = |text: &str| text.contains(&format!("mod {name};"));
+        let parents = [format!("{folder}/lib.rs"), format!("{folder}/main.rs"), format!("{folder}.rs")];
+        let declared = |text: &str| text.contains(&format!("mod {stem};"));
         if !files.iter().any(|(path, text)| parents.contains(path) && declared(text)) {
             complaints.push(format!("{path}: no module declares it"));
         }

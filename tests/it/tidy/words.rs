@@ -52,8 +52,8 @@ const LOCAL_CLOCK: [(&str, &[&str]); 3] = [
         "SystemTime",
         &["raft/src/env.rs", "node/src/new_id.rs", "node/src/backup/restore.rs", "api/src/config.rs", "tls/", "tests/", "jepsen/"],
     ),
-    ("Timestamp::now", &["node/src/mail/", "cli/", "bench/", "sandbox/", "tests/"]),
-    ("now_ms()", &["node/src/new_id.rs", "node/src/mail/", "cli/", "bench/", "sandbox/"]),
+    ("Timestamp::now", &["node/src/mail", "cli/", "bench/", "sandbox/", "tests/"]),
+    ("now_ms()", &["node/src/new_id.rs", "node/src/mail", "cli/", "bench/", "sandbox/"]),
 ];
 
 /// What the ledger must not use: clocks, randomness, floats, I/O, hash order.
@@ -98,7 +98,7 @@ fn libraries_stay_in_their_crates() {
                 complaints.push(format!("{path}: names {word}, which belongs to {}", homes.join(", ")));
             }
         }
-        if path.starts_with("raft/src/log/") && has_word(&code, "openraft") {
+        if path.starts_with("raft/src/log") && has_word(&code, "openraft") {
             complaints.push(format!("{path}: names openraft; the log knows nothing of consensus"));
         }
     }
@@ -176,7 +176,7 @@ fn every_test_is_run_by_one_of_the_tiers() {
     let files = rust_files();
     let mut gated = Vec::new();
     for (path, text) in &files {
-        let folder = path.rsplit_once('/').unwrap_or_default().0;
+        let folder = path.trim_end_matches("/main.rs").trim_end_matches(".rs");
         for rest in text.split("#[cfg(feature = \"campaign\")]\n").skip(1) {
             let declaration = rest.split(';').next().unwrap_or_default();
             gated.extend(declaration.split_once("mod ").map(|(_, name)| format!("{folder}/{name}")));
