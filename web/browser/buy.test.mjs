@@ -81,7 +81,8 @@ scenario("on a phone, a tap zooms in, two more select and deselect one seat, and
 
 scenario("two people race for one seat: the keyboard user wins, and the other keeps a seat and gets an alternative", async (device) => {
   const event = await createEvent({ orphan_rule: true });
-  const [fast, slow] = [await device(DESKTOP), await device(PHONE)];
+  const fast = await device(DESKTOP);
+  const slow = await device(PHONE);
   await slow.routeWebSocket(/seat\/live/, () => {});
   for (const page of [fast, slow]) {
     await page.goto(`/e/${event.id}/seats`);

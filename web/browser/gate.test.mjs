@@ -31,7 +31,8 @@ async function setOffline(page, isOffline) {
 async function evening(fields) {
   const ticket_types = [{ name: "Student", percent_bps: 5000, gate_note: "Check student card" }];
   const event = await createEvent({ starts_at: new Date(Date.now() + 3_600_000).toISOString(), ticket_types, ...fields });
-  const [ada, jorg] = [await createPerson(), await createPerson({ isGuest: true, name: "Jörg Müller" })];
+  const ada = await createPerson();
+  const jorg = await createPerson({ isGuest: true, name: "Jörg Müller" });
   const { tickets } = await buy(ada, event, [0, 1, 2], ["Student", "Student", "Student"]);
   await buy(jorg, event, [3], ["Student"]);
   const codeOf = (id) => eventually("a code", async () => (await call("GET", `/user/ticket/${id}`, ada)).code);
@@ -41,7 +42,8 @@ async function evening(fields) {
 scenario("a gate scans with its camera, goes offline, reloads, admits by name, undoes a scan, and loses nothing", async (device) => {
   const { event, tickets, codes, report } = await evening();
   await filmCode(video, codes[0]);
-  const [north, south] = [await device({ ...PHONE, serviceWorkers: "allow" }), await device({ colorScheme: "dark" })];
+  const north = await device({ ...PHONE, serviceWorkers: "allow" });
+  const south = await device({ colorScheme: "dark" });
   await north.goto("/gate");
   await sees(north, "Ask the organiser for your gate’s QR code");
   await north.evaluate(() =>

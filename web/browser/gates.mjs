@@ -26,11 +26,15 @@ export const cameraArgs = (file) => [
 
 /** Writes a video of a tilted code, in the format YUV4MPEG2. */
 export function filmCode(file, code) {
-  const [width, height, module, tilt] = [640, 480, 6, 0.15];
+  const width = 640;
+  const height = 480;
+  const module = 6;
+  const tilt = 0.15;
   const rows = encodeQR(code, "raw", { ecc: "medium", border: 4 });
   const frame = Buffer.alloc(width * height * 1.5, 128);
   for (let at = 0; at < width * height; at++) {
-    const [x, y] = [(at % width) - width / 2, Math.floor(at / width) - height / 2];
+    const x = (at % width) - width / 2;
+    const y = Math.floor(at / width) - height / 2;
     const [column, row] = [x + y * tilt, y - x * tilt].map((offset) => Math.floor(offset / module + rows.length / 2));
     const isDark = rows[row]?.[column];
     frame[at] = isDark === undefined ? 90 : isDark ? 40 : 210;

@@ -23,7 +23,8 @@ after(async () => (await browser)?.close());
  */
 export function scenario(name, body, testOptions = {}) {
   test(name, testOptions, async () => {
-    const [pages, complaints] = [[], []];
+    const pages = [];
+    const complaints = [];
     const device = async (options) => {
       const page = await openPage(await (browser ??= launch()), options);
       page.on("pageerror", (error) => complaints.push(error.stack));

@@ -9,7 +9,8 @@ import { heading, PHONE, press, scan, scenario } from "./harness.mjs";
 const signal = (name) => process.env.OTHER_NODES.split(" ").forEach((pid) => process.kill(Number(pid), name));
 
 scenario("a ticket opens without a quorum", async (device) => {
-  const [event, ada] = [await createEvent(), await createPerson()];
+  const event = await createEvent();
+  const ada = await createPerson();
   const { tickets } = await buy(ada, event, [0]);
   const { code } = await call("GET", `/user/ticket/${tickets[0]}`, ada);
   const page = await device(PHONE);

@@ -48,7 +48,8 @@ async function voidPlace(staff, event, email) {
 }
 
 scenario("an organiser creates a queue, and a fan waits, enters and loses the place", async (device) => {
-  const [event, email] = [await createEvent({ name: "The Last Tour" }), newEmail()];
+  const event = await createEvent({ name: "The Last Tour" });
+  const email = newEmail();
   const waitingPage = `/event/${event.id}/wait`;
   const staff = await device();
   await logIn(staff, { email: STAFF_EMAIL, password: STAFF_PASSWORD }, `/e/${event.id}`);

@@ -212,7 +212,9 @@ async function exportTakings(page) {
 }
 
 scenario("a theatre runs twelve performances, and its takings match the provider's", async (device) => {
-  const [admin, seller, fan] = [await device(), await device(), await device(PHONE)];
+  const admin = await device();
+  const seller = await device();
+  const fan = await device(PHONE);
   await admin.goto(dev.claim);
   await fill(admin, { name: "Grace Hopper", ...ADMIN });
   await admin.keyboard.press("Enter");

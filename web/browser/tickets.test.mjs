@@ -12,7 +12,8 @@ const codeOf = async (person, id) => (await call("GET", `/user/ticket/${id}`, pe
 
 for (const [name, options] of Object.entries({ phone: PHONE, desktop: { ...DESKTOP, colorScheme: "dark" } })) {
   scenario(`a guest's codes scan offline after a reload, on a ${name}`, async (device) => {
-    const [event, guest] = [await createEvent(), await createPerson({ isGuest: true })];
+    const event = await createEvent();
+    const guest = await createPerson({ isGuest: true });
     const { tickets } = await buy(guest, event, [0, 1]);
     const page = await device({ ...options, serviceWorkers: "allow" });
     await page.goto(await mailedLink(guest.email, "guest"));
@@ -61,7 +62,9 @@ async function goOffline(page) {
 }
 
 scenario("a fan replaces a code, transfers one ticket and returns another", async (device) => {
-  const [event, ada, friend] = [await createEvent({ refunds: { who: "buyer", keep_bps: 1000 } }), await createPerson(), newEmail("ben")];
+  const event = await createEvent({ refunds: { who: "buyer", keep_bps: 1000 } });
+  const ada = await createPerson();
+  const friend = newEmail("ben");
   const { tickets } = await buy(ada, event, [0, 1]);
   const page = await device();
   await logIn(page, ada);
@@ -106,7 +109,10 @@ scenario("a fan replaces a code, transfers one ticket and returns another", asyn
 });
 
 scenario("a guest without a name is asked for it, and transfers a ticket without a password", async (device) => {
-  const [event, email, friend, page] = [await createEvent(), newEmail(), newEmail("ben"), await device(PHONE)];
+  const event = await createEvent();
+  const email = newEmail();
+  const friend = newEmail("ben");
+  const page = await device(PHONE);
   await page.goto("/");
   // As the waiting page of a queue does it.
   const { user, access_token: token } = await (await page.request.post("/user/guest", { data: { email } })).json();
@@ -166,7 +172,8 @@ scenario("a guest creates an account, and later resets its password", async (dev
 });
 
 scenario("a fan changes their name, downloads their data, and deletes their account once they have no tickets", async (device) => {
-  const [event, ada] = [await createEvent({ refunds: { who: "buyer" } }), await createPerson()];
+  const event = await createEvent({ refunds: { who: "buyer" } });
+  const ada = await createPerson();
   const { tickets } = await buy(ada, event, [0]);
   await eventually("the ticket in the account", async () => (await call("GET", "/user/ticket", ada)).data.some(({ pending }) => !pending));
   const page = await device({ ...PHONE, locale: "de-DE" });

@@ -36,7 +36,8 @@ const root = (leaves) => {
 const pathTo = (leaves, at) => {
   if (leaves.length === 1) return [];
   const half = 2 ** Math.ceil(Math.log2(leaves.length) - 1);
-  const [left, right] = [leaves.slice(0, half), leaves.slice(half)];
+  const left = leaves.slice(0, half);
+  const right = leaves.slice(half);
   return at < half ? [...pathTo(left, at), hex(root(right))] : [...pathTo(right, at - half), hex(root(left))];
 };
 

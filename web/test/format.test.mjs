@@ -31,7 +31,8 @@ test("amounts have the decimals of their currency", () => {
 });
 
 test("a moment is shown in the venue's time zone, and with its year only if it is far away", () => {
-  const [at, now] = ["2026-03-14T19:00:00Z", Date.parse("2026-01-01")];
+  const at = "2026-03-14T19:00:00Z";
+  const now = Date.parse("2026-01-01");
   assert.deepEqual([shortDate(at, "Europe/Berlin", now), longDate(at, "Asia/Tokyo", now)], ["Sat 14 Mar, 20:00", "Sunday 15 March, 04:00"]);
   assert.equal(shortDate(at, "Europe/Berlin", Date.parse("2025-03-01")), "Sat 14 Mar 2026, 20:00");
   assert.equal(isoDay(at, "Asia/Tokyo"), "2026-03-15");
@@ -39,7 +40,8 @@ test("a moment is shown in the venue's time zone, and with its year only if it i
 });
 
 test("the node's rules for a zone win over the browser's, for shown and typed times", async () => {
-  const [{ ZONES }, { instantOf }] = [await import("../src/shared/zones.js"), await import("../src/console/values.js")];
+  const { ZONES } = await import("../src/shared/zones.js");
+  const { instantOf } = await import("../src/console/values.js");
   const until = Date.parse("2028-01-01") / 60_000;
   ZONES.push([[-480, -390].map((offset) => [until, offset]), ["america/vancouver"]]);
   assert.equal(timeOf("2027-07-16T04:00:00Z", "America/Vancouver"), "20:00");

@@ -33,7 +33,11 @@ const listed = (number, fields) => ({ id: id("tkt", number), epoch: 0, state: "i
 /** The doors in this code closed in 1970. */
 function code(ticket, { event = 1, epoch = 0, key = 7 } = {}) {
   const body = Buffer.alloc(53);
-  [body[0], body[4], body[20], body[36], body[40]] = [1, key, event, ticket, epoch];
+  body[0] = 1;
+  body[4] = key;
+  body[20] = event;
+  body[36] = ticket;
+  body[40] = epoch;
   const bytes = Buffer.concat([body, sign(null, Buffer.concat([Buffer.from("boxoffice ticket code\0"), body]), privateKey)]);
   let text = "";
   for (let at = 0; at < bytes.length; at += 2) {
@@ -44,7 +48,8 @@ function code(ticket, { event = 1, epoch = 0, key = 7 } = {}) {
 }
 
 function memoryStore() {
-  const [values, lines] = [new Map(), new Map()];
+  const values = new Map();
+  const lines = new Map();
   let last = 0;
   const put = ({ number = ++last, ...line }) => (lines.set(number, structuredClone({ number, ...line })), number);
   return {
@@ -58,7 +63,8 @@ function memoryStore() {
 
 /** A phone that has loaded the event, and then lost its network. `node.answer(path, body, token)` gives `[status, body]`, or nothing. */
 async function offlinePhone(terms = TERMS) {
-  const [store, writes] = [memoryStore(), []];
+  const store = memoryStore();
+  const writes = [];
   const node = { answer: (path) => [200, path.endsWith("/ticket") ? { data: [listed(1, { ticket_type: "Child" }), listed(2)] } : terms] };
   const send = async (path, { body, headers }) => {
     if (body) writes.push({ path: path.split("/").at(-1), key: headers["Idempotency-Key"], ...JSON.parse(body) });
@@ -219,7 +225,8 @@ test("a seller scans with their session, and stops when they log out, also offli
   node.answer = (path, body, token) => (token === "new" ? working()(path, body) : [401, {}]);
   await scanner.sync();
   assert.deepEqual([scanner.log.lines.length, scanner.log.unsent()], [1, []]);
-  [node.answer, session.user] = [() => {}, null];
+  node.answer = () => {};
+  session.user = null;
   await scanner.sync();
   assert.deepEqual([await verdict(scanner, code(2)), scanner.tickets.size], ["logged_out", 0]);
 });
@@ -334,7 +341,8 @@ test("after a postponement, neither the phone's scans nor those in its door list
   const { scanner } = await offlinePhone();
   await verdict(scanner, code(1));
   scanner.tickets.set(id("tkt", 2), listed(2, { state: "checked_in", entries: 1, last_scan: { at: DOORS.doors_open_at, gate: "South" } }));
-  [scanner.terms.scans_from, scanner.api.clockAhead] = [new Date(Date.now() + 60_000).toISOString(), 30 * 86_400_000];
+  scanner.terms.scans_from = new Date(Date.now() + 60_000).toISOString();
+  scanner.api.clockAhead = 30 * 86_400_000;
   for (const shown of [code(1), code(2)]) {
     assert.deepEqual([await verdict(scanner, shown), await verdict(scanner, shown)], ["admitted", "already_used"]);
   }

@@ -44,7 +44,8 @@ test("early joining ends some minutes before the sale opens", () => {
 });
 
 test("each state is explained", () => {
-  const [closes_at, terms] = ["2026-12-18T19:50:00Z", { beacon: BEACON }];
+  const closes_at = "2026-12-18T19:50:00Z";
+  const terms = { beacon: BEACON };
   const titles = schemas.Queue.properties.state.enum.map((state) => stage({ closes_at, state }, terms));
   assert.ok(titles.length > 5 && titles.every(([title, text]) => title.includes(" ") && text));
   assert.match(stage({ closes_at, state: "joining" }, terms, time_zone)[1], /before Fri 18 Dec( 2026)?, 14:50 takes part/);

@@ -8,7 +8,8 @@ import { Session } from "../src/shared/session.js";
 import "./english.mjs";
 import { Store } from "./store.mjs";
 
-const [ADA, BEN] = [{ id: "usr_1" }, { id: "usr_2" }];
+const ADA = { id: "usr_1" };
+const BEN = { id: "usr_2" };
 const sessionOf = (user) => [200, { access_token: "new", user }];
 
 /** Ada's device after a reload, with scripted responses. */

@@ -28,7 +28,8 @@ function outline(path) {
 test("all languages have the same texts, and need no arguments that English lacks", () => {
   for (const language of Object.keys(LANGUAGES)) {
     for (const file of files) {
-      const [own, original] = [outline(`texts/${language}/${file}`), outline(`texts/en/${file}`)];
+      const own = outline(`texts/${language}/${file}`);
+      const original = outline(`texts/en/${file}`);
       assert.deepEqual([...own.keys()], [...original.keys()]);
       assert.deepEqual(
         [...own].filter(([id, names]) => names.some((name) => !original.get(id).includes(name))),

@@ -150,7 +150,10 @@ async function visit(server, stored = new Map(), hash = "") {
   for (const [tag, id] of page.matchAll(/<[^>]* id="(\w[\w-]*)"[^>]*>/g)) {
     elements.set(id, { hidden: / hidden>/.test(tag), disabled: false, value: "", textContent: "", focus: () => {} });
   }
-  const [timers, sent, went, listeners] = [[], [], [], {}];
+  const timers = [];
+  const sent = [];
+  const went = [];
+  const listeners = {};
   const real = globalThis.setTimeout;
   Object.assign(globalThis, {
     document: { getElementById: (id) => elements.get(id), addEventListener: () => {}, hidden: false },

@@ -21,7 +21,8 @@ const HEIGHT = 220;
 export function Chart(props) {
   const node = useRef(/** @type {HTMLElement | null} */ (null));
   useEffect(() => {
-    let [isShown, remove] = [true, () => {}];
+    let isShown = true;
+    let remove = () => {};
     import("../vendor/uplot.js").then(({ uPlot }) => {
       const box = node.current;
       if (!isShown || !box) return;

@@ -230,10 +230,14 @@ function PriceFields({ binding: { form, field, set } }) {
 /** @param {{binding: Binding, id?: string}} props `id` of the draft, without which there is no chart */
 function Pricing({ binding, id }) {
   const { form } = binding;
-  const [{ body, errors }, levels, layout] = [bodyOf(form), usedLevels(form.plan), storedPlan(form.plan)?.id];
+  const { body, errors } = bodyOf(form);
+  const levels = usedLevels(form.plan);
+  const layout = storedPlan(form.plan)?.id;
   const level = (/** @type {(typeof levels)[0]} */ { name, at }) => {
-    const [policy, own] = [body.pricing[at], form.pricing[at]];
-    const [from, until] = [Date.parse(body.on_sale_at ?? own?.since ?? ""), Date.parse(body.starts_at ?? "")];
+    const policy = body.pricing[at];
+    const own = form.pricing[at];
+    const from = Date.parse(body.on_sale_at ?? own?.since ?? "");
+    const until = Date.parse(body.starts_at ?? "");
     const canDraw = id && layout && from < until && Object.keys(errors).length === 0;
     const chart = html`<${PolicyChart} question=${{ event: id, layout, level: at, policy, from, until }} currency=${form.currency}
       zone=${form.venue.time_zone} />`;

@@ -39,7 +39,8 @@ export function csvOf(lines, month) {
   // An apostrophe keeps a text from running as a formula. Some spreadsheets also split cells at semicolons.
   const text = (/** @type {string} */ cell) => `"${cell.replace(/(^|;)(?=[ "]*[=+\-@\t\r＝＋－＠])/g, "$1'").replaceAll('"', '""')}"`;
   const rows = lines.map(({ date, currency, payment, figures: [tickets, ...amounts] }) => {
-    const [start, decimals] = [localOf(date.starts_at, date.time_zone).replace("T", " "), decimalsOf(currency)];
+    const start = localOf(date.starts_at, date.time_zone).replace("T", " ");
+    const decimals = decimalsOf(currency);
     const sums = amounts.map((amount) => (amount / 10 ** decimals).toFixed(decimals));
     return [month, date.id, text(date.name), start, date.status, payment, currency, tickets, ...sums];
   });

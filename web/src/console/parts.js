@@ -186,7 +186,8 @@ export function Fields({ fields = [], submit, send, look = "button outline", cle
       if (typeof text === "string") (setSaid(text), announce(text));
     });
   };
-  const [shown, errors] = [fields.filter((field) => field !== false), fieldErrors(error)];
+  const shown = fields.filter((field) => field !== false);
+  const errors = fieldErrors(error);
   const isAtField = Object.keys(errors).length > 0 && Object.keys(errors).every((name) => shown.some((field) => field.name === name));
   return html`<form class="form" ref=${form} onSubmit=${onSubmit}>
     ${children}

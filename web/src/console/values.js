@@ -36,7 +36,8 @@ const CURRENCIES = Object.entries({
   BRL: /Sao_Paulo/,
 });
 
-export const [MINUTE, DAY] = [60_000, 86_400_000];
+export const MINUTE = 60_000;
+export const DAY = 86_400_000;
 
 /** An input that cannot be used. Forms show its message at the field. */
 export class Invalid extends Error {
@@ -66,7 +67,8 @@ export function scaled(text, decimals = 0) {
 export function unscaled(value, decimals = 0) {
   if (value === undefined || value === null) return "";
   const digits = String(value).padStart(decimals + 1, "0");
-  const [whole, part] = [digits.slice(0, digits.length - decimals), digits.slice(digits.length - decimals)];
+  const whole = digits.slice(0, digits.length - decimals);
+  const part = digits.slice(digits.length - decimals);
   return /^0*$/.test(part) ? whole : `${whole}${language === "en" ? "." : ","}${part}`;
 }
 

@@ -8,7 +8,8 @@ import { html } from "../vendor/preact.js";
 /** @import { Refusal } from "./rules.js" */
 /** @import { Answer, Scanner } from "./scanner.js" */
 
-const [TICK, CROSS] = ["M10 54 38 82 90 20", "M18 18 82 82M82 18 18 82"];
+const TICK = "M10 54 38 82 90 20";
+const CROSS = "M18 18 82 82M82 18 18 82";
 /** A second scan within this many milliseconds may be a slip of the steward. */
 const JUST_NOW = 10_000;
 

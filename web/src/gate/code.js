@@ -6,7 +6,9 @@
 const BASE45 = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ $%*+-./:";
 const BASE32 = "0123456789abcdefghjkmnpqrstvwxyz";
 const DOMAIN = new TextEncoder().encode("boxoffice ticket code\0");
-const [VERSION, BODY_BYTES, CODE_CHARS] = [1, 53, 176];
+const VERSION = 1;
+const BODY_BYTES = 53;
+const CODE_CHARS = 176;
 
 /** The code in a scanner's input, which may have a prefix, and is in lower case while caps lock is on. @param {string} text */
 const codeIn = (text) => text.trimEnd().slice(-CODE_CHARS).toUpperCase();

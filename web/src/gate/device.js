@@ -33,8 +33,10 @@ const SIGNALS = {
   },
 };
 
-/** A hand scanner types at least this many characters, with pauses of less than this many milliseconds. */
-const [TYPED_MIN, TYPING_PAUSE] = [8, 1000];
+/** A hand scanner types at least this many characters. */
+const TYPED_MIN = 8;
+/** Its pauses are shorter than this many milliseconds. */
+const TYPING_PAUSE = 1000;
 /** No person types this many characters into the search. */
 const TYPED_IN_FIELD_MIN = 100;
 

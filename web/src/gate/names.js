@@ -52,9 +52,12 @@ export function search(tickets, query, labels) {
   const all = fold(query).split(" ").filter(Boolean);
   const words = all.filter((word, at) => at === all.length - 1 || !fold(labels).includes(` ${word} `));
   const parts = words.map((word) => (/^(\d+|[a-z])$/.test(word) ? ` ${word} ` : word));
-  const [asName, asReceipt] = [query.split(/\s+/).map(spellings), letters(query).toUpperCase()];
-  /** @type {Listed[][]} */
-  const [best, others] = [[], []];
+  const asName = query.split(/\s+/).map(spellings);
+  const asReceipt = letters(query).toUpperCase();
+  /** @type {Listed[]} */
+  const best = [];
+  /** @type {Listed[]} */
+  const others = [];
   for (const ticket of words.length > 0 ? tickets : []) {
     const { names, text } = prepared.get(ticket) ?? prepare(ticket);
     prepared.set(ticket, { names, text });

@@ -20,8 +20,10 @@ import { decide, isForOldDate, listedUse, undone } from "./rules.js";
 const PATIENCE = 1500;
 /** How often the terms, the revoked codes and the counter are read. */
 const TERMS_EVERY = 30_000;
-/** The door list is read every minute, or with this much time for each 1,000 tickets: every 20 minutes in a stadium. */
-const [LIST_EVERY, LIST_EVERY_PER_PAGE] = [60_000, 15_000];
+/** The door list is read every minute. */
+const LIST_EVERY = 60_000;
+/** A long list gets this much time for each 1,000 tickets: 20 minutes in a stadium. */
+const LIST_EVERY_PER_PAGE = 15_000;
 /** A node's list may lack a scan that another node confirmed this recently. */
 const LAG = 10_000;
 
@@ -84,9 +86,12 @@ export class Scanner {
     this.links = link ? [...stored.filter((/** @type {Access} */ old) => !isSamePost(old, link) && isNeeded(old)), link] : stored;
     if (link) await this.store.set("links", this.links);
     const event = this.access?.event;
-    [this.api, this.stuck] = [this.client(this.access), []];
+    this.api = this.client(this.access);
+    this.stuck = [];
     const own = event && terms?.event === event ? terms : { at: 0, clockAhead: 0 };
-    [this.terms, this.readAt.terms, this.api.clockAhead] = [own.terms, own.at, own.clockAhead];
+    this.terms = own.terms;
+    this.readAt.terms = own.at;
+    this.api.clockAhead = own.clockAhead;
     if (list && list.event !== event) await this.dropList();
     else this.takeList(list?.tickets ?? [], list?.at ?? 0);
     await this.log.prune((line) => line.event !== event);
@@ -257,7 +262,8 @@ export class Scanner {
   }
 
   async readTerms() {
-    const [{ access, api }, at] = [this, Date.now()];
+    const { access, api } = this;
+    const at = Date.now();
     if (!access) return;
     try {
       /** @type {Terms} */
@@ -265,7 +271,8 @@ export class Scanner {
       // Cancelling voids all tickets. Only the event says that this was the reason.
       if (terms.issued === 0) terms.isCancelled = (await api.get(`/event/${access.event}`).catch(() => null))?.status === "cancelled";
       if (api !== this.api) return;
-      [this.terms, this.readAt.terms] = [terms, at];
+      this.terms = terms;
+      this.readAt.terms = at;
       this.mayVerify = await mayVerify(terms.keys);
       await this.store.set("terms", { event: access.event, terms, at, clockAhead: api.clockAhead }).catch(() => {});
       await this.log.prune((line) => isForOldDate(terms, line, api.now())).catch(() => {});
@@ -309,7 +316,8 @@ export class Scanner {
 
   /** @param {Listed[]} tickets @param {number} at */
   takeList(tickets, at) {
-    [this.tickets, this.readAt.list] = [new Map(tickets.map((ticket) => [ticket.id, ticket])), at];
+    this.tickets = new Map(tickets.map((ticket) => [ticket.id, ticket]));
+    this.readAt.list = at;
   }
 
   async dropList() {

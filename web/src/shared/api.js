@@ -173,7 +173,8 @@ export class Api {
   async request(method, path, options = {}) {
     const deadline = this.clock() + PATIENCE;
     const wasOffline = isOffline();
-    let [renewed, wasUnknown] = [false, false];
+    let renewed = false;
+    let wasUnknown = false;
     for (let attempt = 0; ; attempt++) {
       const { response, problem } = await this.once(method, path, options);
       if (response?.ok) return problem;

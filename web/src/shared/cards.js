@@ -23,7 +23,8 @@ function daysOf(when) {
 /** The API's path for the filters in the query of `/search`. @param {URLSearchParams} filters @param {number} limit */
 export function eventsPath(filters, limit) {
   const [from, last] = daysOf(filters.get("when")) ?? [filters.get("from"), filters.get("to")];
-  const [q, show] = [filters.get("q"), filters.get("show")];
+  const q = filters.get("q");
+  const show = filters.get("show");
   // Our last day is included, the API's is not.
   const to = last && Date.parse(last) ? isoDay(Date.parse(last) + DAY, "UTC") : null;
   const lists = q ? { q } : { sort: show === "popular" ? "popular" : "start", sale_soon: show === "soon", on_sale: show === "popular" };

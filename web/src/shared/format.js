@@ -52,7 +52,10 @@ function wallTime(at, zone) {
  */
 export function datePart(at, zone, options, locale = DATE_LOCALE) {
   const wall = zone ? wallTime(new Date(at).getTime(), zone) : null;
-  if (wall !== null) [at, zone] = [wall, "UTC"];
+  if (wall !== null) {
+    at = wall;
+    zone = "UTC";
+  }
   const key = JSON.stringify([locale, zone, options]);
   try {
     if (!formats.has(key)) formats.set(key, new Intl.DateTimeFormat(locale, { timeZone: zone, ...options }));
@@ -103,7 +106,8 @@ export const movedText = (event) => (event.status === "postponed" && !isUndated(
  */
 export function countdown(deadline, now) {
   const seconds = Math.max(0, Math.ceil((deadline - now) / 1000));
-  const [hours, minutes] = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60];
+  const hours = Math.floor(seconds / 3600);
+  const minutes = Math.floor(seconds / 60) % 60;
   const padded = (/** @type {number} */ value) => String(value).padStart(2, "0");
   return { seconds, over: seconds === 0, text: `${hours > 0 ? `${hours}:${padded(minutes)}` : minutes}:${padded(seconds % 60)}` };
 }
@@ -115,7 +119,8 @@ export function countdown(deadline, now) {
  */
 export function holdCountdown(hold, now) {
   const left = countdown(Date.parse(hold.expires_at), now);
-  const [hours, minutes] = [Math.floor(left.seconds / 3600), Math.floor(left.seconds / 60) % 60];
+  const hours = Math.floor(left.seconds / 3600);
+  const minutes = Math.floor(left.seconds / 60) % 60;
   if (hours >= 48) return { ...left, text: t("days-hours", { days: Math.floor(hours / 24), hours: hours % 24 }) };
   return hours > 0 ? { ...left, text: t("hours-minutes", { hours, minutes }) } : left;
 }

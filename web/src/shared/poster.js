@@ -12,8 +12,10 @@ import { html, useLayoutEffect, useRef, useState } from "../vendor/preact.js";
 /** The height of every drawing. Its width follows the shape of the element. */
 const HEIGHT = 500;
 const FONT = '800 100px "Archivo Headline"';
-/** The heights of a capital letter and of an accent above it, as shares of the font size. */
-const [CAPITAL, ACCENT] = [0.69, 0.16];
+/** The height of a capital letter, as a share of the font size. */
+const CAPITAL = 0.69;
+/** The height of an accent above it, in the same unit. */
+const ACCENT = 0.16;
 
 /** The CSS variables of an event's colours, for `style`. The class `tinted` paints an element with them. @param {Pick<Pictured, "colors">} event */
 export const colorsOf = ({ colors }) => ({ "--ground": colors.background, "--shape": colors.shape, "--ink": colors.text });
@@ -96,7 +98,8 @@ function seats({ width, random, isBanner }) {
     const last = Math.floor((Math.PI / 2) * (radius / gap));
     for (let seat = -last; seat <= last; seat++) {
       const angle = (seat * gap) / radius;
-      const [x, y] = [centreX + radius * Math.sin(angle), centreY - radius * Math.cos(angle)];
+      const x = centreX + radius * Math.sin(angle);
+      const y = centreY - radius * Math.cos(angle);
       if (x < -gap || x > width + gap || y < -gap || Math.abs(Math.abs(angle) - aisle) * radius < gap / 2) continue;
       paths[random() < 0.24 ? 1 : 0] += `M${x.toFixed(1)} ${y.toFixed(1)}h0`;
     }
@@ -107,7 +110,9 @@ function seats({ width, random, isBanner }) {
 /** A curtain that opens over a lit stage. @param {Canvas} canvas */
 function curtain({ width, random }) {
   const folds = 2 * Math.round(width / (64 + random() * 24)) + 1;
-  const [step, opening, curve] = [width / (folds - 0.5), 130 + random() * 130, 0.6 + random() * 1.2];
+  const step = width / (folds - 0.5);
+  const opening = 130 + random() * 130;
+  const curve = 0.6 + random() * 1.2;
   const stripes = Array.from({ length: folds }, (_, fold) => {
     const fromCentre = Math.abs(fold / (folds - 1) - 0.5) * 2;
     return `M${fold * step} 0h${step / 2}v${430 - opening * (1 - fromCentre ** curve)}h${-step / 2}z`;
@@ -118,7 +123,9 @@ function curtain({ width, random }) {
 /** A sound wave. @param {Canvas} canvas */
 function wave({ width, random }) {
   const bars = Math.round(width / 19);
-  const [step, phase, speed] = [width / bars, random() * Math.PI, 0.1 + random() * 0.16];
+  const step = width / bars;
+  const phase = random() * Math.PI;
+  const speed = 0.1 + random() * 0.16;
   const paths = ["", ""];
   for (let bar = 0; bar < bars; bar++) {
     const half = 14 + 190 * Math.abs(Math.cos(phase + bar * speed)) * (0.6 + random() * 0.4);
@@ -139,10 +146,12 @@ function sizeFor(text, width) {
 
 /** Lines of capitals, each as wide as the poster, or as wide as its height allows. @param {string[]} lines @param {Canvas} canvas */
 function stack(lines, { width, isBanner }) {
-  const [margin, gap] = [isBanner ? 44 : 26, 20];
+  const margin = isBanner ? 44 : 26;
+  const gap = 20;
   const sizes = lines.map((line) => Math.min(sizeFor(line, width - 2 * margin), isBanner ? Infinity : 420));
   const heights = lines.map((line, index) => sizes[index] * (CAPITAL + (/\p{M}/u.test(line.normalize("NFD")) ? ACCENT : 0)));
-  const [room, needed] = [HEIGHT - 2 * margin - gap * (lines.length - 1), heights.reduce((sum, height) => sum + height, 0)];
+  const room = HEIGHT - 2 * margin - gap * (lines.length - 1);
+  const needed = heights.reduce((sum, height) => sum + height, 0);
   const scale = Math.min(1, room / needed);
   const left = isBanner ? margin + ((width - 2 * margin) * (1 - scale)) / 2 : margin;
   let baseline = margin - gap + (isBanner ? (room - needed * scale) / 2 : 0);
@@ -181,7 +190,8 @@ function pitch({ event, width }) {
   const sides = (event.name.split(/[:,]/).find((part) => VERSUS.test(part)) ?? "").split(VERSUS);
   const codes = sides.length === 2 ? sides.map(teamCode) : [];
   const size = Math.min(220, ...codes.map((code) => sizeFor(code, width - 56)));
-  const [middle, box] = [width / 2, Math.min(width * 0.56, 260)];
+  const middle = width / 2;
+  const box = Math.min(width * 0.56, 260);
   const lines = (/** @type {number} */ edge, /** @type {number} */ inward) =>
     `M${middle - box / 2} ${edge}v${inward * 62}h${box}v${-inward * 62}M${middle - 72} 250a72 72 0 0 ${inward > 0 ? 1 : 0} 144 0`;
   const half = (

@@ -67,7 +67,8 @@ export const ownPage = (target) => (target && match(target.split(/[?#]/)[0]) ? t
  */
 export function navigate(target, { replace = false } = {}) {
   const url = new URL(target, location.href);
-  const [from, to] = [match(location.pathname), url.origin === location.origin ? match(url.pathname) : null];
+  const from = match(location.pathname);
+  const to = url.origin === location.origin ? match(url.pathname) : null;
   if (!to || to.name === "checkout" || from?.name === "checkout") return replace ? location.replace(url) : location.assign(url);
   if (replace) history.replaceState(history.state, "", url);
   else {

@@ -116,7 +116,8 @@ export function Dialog({ title, close, children }) {
   const node = useRef(/** @type {HTMLDialogElement | null} */ (null));
   const id = useId();
   useLayoutEffect(() => {
-    const [dialog, opener] = [node.current, document.activeElement];
+    const dialog = node.current;
+    const opener = document.activeElement;
     dialog?.showModal();
     dialog?.querySelector("input")?.focus();
     return () => {

@@ -25,7 +25,8 @@ export default function Account({ fragment }) {
 /** @param {{user: Schema<"Account"> | null}} props */
 function Settings({ user }) {
   const [isErased, setErased] = useState(false);
-  const [here, everywhere] = [useAction(), useAction()];
+  const here = useAction();
+  const everywhere = useAction();
   useTitle(t("your-account"));
   if (isErased)
     return html`<${FormPage} title=${t("erased")} lead=${t("erased-text")}><a class="button" href="/">${t("all-events")}</a><//>`;

@@ -254,7 +254,8 @@ function Ended({ event, checkout, hold }) {
   const free = areFree ? t("still-free", { places: placesText(placesOf(hold)), count: hold.seats.length }) : t("maybe-free");
   if (isLost) {
     // The seat page keeps what is still free, and offers other seats for the rest.
-    const [seats, areas] = [hold.seats.map(({ index }) => index), hold.areas?.map(({ index, quantity }) => [index, quantity])];
+    const seats = hold.seats.map(({ index }) => index);
+    const areas = hold.areas?.map(({ index, quantity }) => [index, quantity]);
     const keep = () => sessionStorage.setItem(selectionPlace(event), JSON.stringify({ seats, areas, promo: hold.promo }));
     return html`<p class="notice error" role="alert">${t("hold-lost")}</p>
       <a class="button wide" href="/e/${id}/seats" onClick=${keep}>${t("choose-again")}</a>`;

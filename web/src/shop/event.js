@@ -123,7 +123,8 @@ function Facts({ event }) {
   const { entry, venue, organiser, time_zone: zone } = event;
   const sameDay = (/** @type {string} */ at) => Math.abs(Date.parse(at) - Date.parse(event.starts_at)) < 12 * 3_600_000;
   const time = (/** @type {string} */ at) => (sameDay(at) ? timeOf(at, zone) : shortDate(at, zone));
-  const [until, hasDate] = [entry.transfer_until, !isUndated(event)];
+  const until = entry.transfer_until;
+  const hasDate = !isUndated(event);
   const transfers = until && !isDistant(until) ? t("transfer-until", { date: shortDate(until, zone) }) : t("transfer-free");
   const isComing = event.status !== "cancelled" && !isOver(event, api.now());
   const calendar = isComing && hasDate && html`<a class="link" href="/event/${event.id}.ics">${t("add-to-calendar")}</a>`;

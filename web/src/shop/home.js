@@ -15,7 +15,8 @@ export default function Home({ query }) {
   useTitle(undefined);
   /** @type {ReturnType<typeof useGet<List<FullEvent>>>} */
   const { data, error, reload } = useGet(rowPath("popular"));
-  const [weekend, soon] = [useRow("weekend"), useRow("soon")];
+  const weekend = useRow("weekend");
+  const soon = useRow("soon");
   if (!data && error) return html`<${Unreachable} error=${error} retry=${reload} />`;
   if (!data)
     return html`<div class="band"></div><div class="filters"></div><div class="row"><div class="row-head"></div><${Cards} isRow /></div>`;

@@ -16,7 +16,8 @@ export default function Search({ query }) {
   const path = eventsPath(query, PAGE_SIZE);
   /** @type {ReturnType<typeof useGet<List<FullEvent> & {partial?: boolean}>>} */
   const { data, error, reload } = useGet(path);
-  const [text, isEmpty] = [query.get("q"), data?.data.length === 0];
+  const text = query.get("q");
+  const isEmpty = data?.data.length === 0;
   const title = isEmpty ? (text ? t("nothing-for", { text }) : t("nothing-found")) : titleOf(query);
   const isFiltered = ["when", "from", "to", "category", "city"].some((name) => query.has(name));
   const unfiltered = text ? `/search?q=${encodeURIComponent(text)}` : "/search?show=all";

@@ -49,7 +49,8 @@ function useLook(sale, { maxPrice }) {
     DARK.addEventListener("change", redraw);
     return () => DARK.removeEventListener("change", redraw);
   }, []);
-  const [ink, amounts] = [DARK.matches ? INKS.dark : INKS.light, sale.amounts()];
+  const ink = DARK.matches ? INKS.dark : INKS.light;
+  const amounts = sale.amounts();
   return { ink, colors: levelColors(amounts, ink.ramp), dimmed: amounts.map((amount) => amount > maxPrice) };
 }
 

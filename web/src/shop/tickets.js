@@ -61,7 +61,8 @@ function Own({ user, offer, params, query }) {
   const order = query.get("order");
   const isEmpty = wallet.isFresh && wallet.isComplete && groups.length === 0 && !order;
   const title = t(isEmpty ? "no-tickets" : "your-tickets");
-  const [coming, past] = [groups.filter(({ isPast }) => !isPast), groups.filter(({ isPast }) => isPast)];
+  const coming = groups.filter(({ isPast }) => !isPast);
+  const past = groups.filter(({ isPast }) => isPast);
   return html`
     ${order && html`<${Lazy} load=${() => import("./tickets/order.js")} name="Order" id=${order} event=${query.get("event")} wallet=${wallet} />`}
     <div class="page wallet">

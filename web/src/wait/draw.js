@@ -37,13 +37,15 @@ export function fault({ number, person }, { closing, draw }, proof, promised) {
   const secret = bytes(draw.secret);
   if (promised && hexOf(sha256(secret)) !== promised) return "The secret of the draw is not the one that was promised.";
   let hash = sha256([0, ...bytes(person)]);
-  let [at, last] = [number, closing.early - 1];
+  let at = number;
+  let last = closing.early - 1;
   for (const other of proof.path.map(bytes)) {
     if (at % 2 || at === last) {
       hash = sha256([1, ...other, ...hash]);
       for (; at && at % 2 === 0; at /= 2) last = Math.floor(last / 2);
     } else hash = sha256([1, ...hash, ...other]);
-    [at, last] = [Math.floor(at / 2), Math.floor(last / 2)];
+    at = Math.floor(at / 2);
+    last = Math.floor(last / 2);
   }
   if (last || hexOf(hash) !== closing.root) return "You are not in the list of the draw.";
   const beacon = new TextEncoder().encode(draw.beacon_value ?? "");

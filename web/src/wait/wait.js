@@ -49,8 +49,15 @@ async function start() {
   let /** @type {Schema<"QueueDraw">} */ terms;
   let /** @type {Status} */ told;
   let /** @type {{name: string, proof: Proof} | undefined} */ invitation;
-  let [isBusy, isMailed, asksEmail, hasAccount] = [false, false, false, stored(USER)];
-  let [way, said, due, wake, ahead] = [0, "", 0, () => {}, 0];
+  let isBusy = false;
+  let isMailed = false;
+  let asksEmail = false;
+  let hasAccount = stored(USER);
+  let way = 0;
+  let said = "";
+  let due = 0;
+  let wake = () => {};
+  let ahead = 0;
   // The incarnation of the cluster for which this tab has read the terms. The place is shared with other tabs, so it cannot tell.
   let /** @type {number} */ termsLife;
   const now = () => Date.now() + ahead;
@@ -62,7 +69,9 @@ async function start() {
    */
   async function send(method, to, body, pass) {
     for (let attempt = 1; ; attempt++) {
-      let [status, answer, after] = [0, /** @type {any} */ ({}), 0];
+      let status = 0;
+      let answer = /** @type {any} */ ({});
+      let after = 0;
       try {
         const headers = { ...(body && { "Content-Type": "application/json" }), ...(pass && { "Boxoffice-Pass": pass }) };
         const response = await fetch(to, { method, headers, body, signal: AbortSignal.timeout?.(15000) });
@@ -133,7 +142,8 @@ async function start() {
   /** The ways to join, the best one first. Each returns the body with the proof, and the e-mail address if it is known. @returns {Way[]} */
   function ways() {
     const accepts = (/** @type {Schema<"QueueDraw">["identities"][number]} */ name) => terms.identities.includes(name);
-    const [byAccount, email] = [accepts("account"), typed("email")];
+    const byAccount = accepts("account");
+    const email = typed("email");
     /** @returns {Proof} */
     const byMail = () => [JSON.stringify({ email, code: typed("code") }), email];
     const { name, proof } = invitation ?? {};

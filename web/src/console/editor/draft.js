@@ -81,7 +81,9 @@ export class Draft {
     try {
       const options = { ...QUIET, version: event?.version };
       const { id, version } = await write(event ? "PATCH" : "POST", event ? `/event/${event.id}` : "/event", body, options);
-      [this.event, this.saved, this.pending] = [{ id, version }, JSON.stringify(body), null];
+      this.event = { id, version };
+      this.saved = JSON.stringify(body);
+      this.pending = null;
     } catch (error) {
       if (!(error instanceof ApiError && error.unknown)) this.pending = null;
       throw error;

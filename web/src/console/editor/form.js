@@ -126,7 +126,8 @@ export function usedLevels(plan) {
 /** Keeps each price and policy with its level's name when the plan changes. @param {EventForm} form @param {EventForm} before */
 export function withPricesMoved(form, before) {
   if (form.plan === before.plan) return form;
-  const [names, oldNames] = [levelsOf(form.plan), levelsOf(before.plan)];
+  const names = levelsOf(form.plan);
+  const oldNames = levelsOf(before.plan);
   if (JSON.stringify(names) === JSON.stringify(oldNames)) return form;
   const mayRename = names.length === oldNames.length && (names.length === 1 || [form, before].every(({ plan }) => plan.kind === "rows"));
   const known = oldNames.map((name, at) => ({
@@ -180,13 +181,15 @@ export function policyBody(form, price, { opens, start }, parse, path) {
     let sold = 0;
     const prices = [price, ...form.steps.map((step, at) => parse.amount(`${path}/steps/${at}/price`, step.price, true))];
     const places = form.steps.map((step, at) => {
-      const [before, after] = [sold, parse.whole(`${path}/steps/${at}/after`, step.after, true)];
+      const before = sold;
+      const after = parse.whole(`${path}/steps/${at}/after`, step.after, true);
       if (after !== null && after <= before) parse.errors[`${path}/steps/${at}/after`] = t("c-invalid-step", { before });
       return (sold = after ?? sold) - before;
     });
     return { type: "tiers", tiers: prices.map((own, at) => ({ price: own, places: places[at] })) };
   }
-  const [floor, ceiling] = [parse.amount(`${path}/floor`, form.floor, true), parse.amount(`${path}/ceiling`, form.ceiling, true)];
+  const floor = parse.amount(`${path}/floor`, form.floor, true);
+  const ceiling = parse.amount(`${path}/ceiling`, form.ceiling, true);
   if (price !== null && floor !== null && (floor > price || floor === 0)) parse.errors[`${path}/floor`] = t("c-invalid-floor");
   if (price !== null && ceiling !== null && ceiling < price) parse.errors[`${path}/ceiling`] = t("c-invalid-ceiling");
   const curve = [
@@ -244,7 +247,8 @@ function termsBody({ sale, refunds, entry, types }, parse, start, end) {
 export function bodyOf(form) {
   const parse = new Parser(form.currency, form.venue.time_zone);
   const { organiser, venue, plan } = form;
-  const [start, end] = [parse.time("start", form.start, true), parse.time("end", form.end)];
+  const start = parse.time("start", form.start, true);
+  const end = parse.time("end", form.end);
   if (!venue.id) for (const name of /** @type {const} */ (["name", "city"])) parse.text(`venue/${name}`, venue[name]);
   if (!planSource(plan, parse) && !storedPlan(plan)) parse.errors.plan = t("c-invalid-plan");
   const terms = termsBody(form, parse, start, end);
@@ -321,7 +325,8 @@ export const fieldFor = (path) =>
  */
 export function formOf(event, layout) {
   const { time_zone: zone, entry, refunds, venue, pricing: policies = [] } = event;
-  const [blank, { currency }] = [blankForm(zone, event.palette), event.prices[0]];
+  const blank = blankForm(zone, event.palette);
+  const { currency } = event.prices[0];
   const decimals = decimalsOf(currency);
   const isStanding = layout.sections.length === 0 && layout.areas.length === 1;
   const capacity = isStanding ? layout.areas[0].capacity : undefined;

@@ -12,8 +12,10 @@ import { placesIn, policyForm } from "./form.js";
 
 /** @import { Schema } from "../../types.js" */
 
-/** The points of a chart, and the most steps that a simulation may take. */
-const [POINTS, STEPS] = [60, 400];
+/** The points of a chart. */
+const POINTS = 60;
+/** The most steps that a simulation may take. */
+const STEPS = 400;
 
 /**
  * @param {{binding: import("./binding.js").Binding<any>, path: string, policy?: import("./form.js").PolicyForm, currency: string}} props

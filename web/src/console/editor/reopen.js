@@ -14,7 +14,8 @@ function sideOf(left, right) {
 function cut(seats, steps) {
   const runs = [[seats[0]]];
   for (const [before, seat] of seats.slice(1).entries()) {
-    const [run, step] = [runs[runs.length - 1], seat.number - seats[before].number];
+    const run = runs[runs.length - 1];
+    const step = seat.number - seats[before].number;
     const isInStep = run.length > 1 ? step === run[1].number - run[0].number : steps.includes(step);
     if (isInStep && seat.level === run[0].level && run.length < ROW_SEATS_MAX) run.push(seat);
     else runs.push([seat]);
@@ -32,8 +33,10 @@ function cut(seats, steps) {
 function rowLines(stored, levels) {
   const hasAisle = (/** @type {number} */ at) => stored[at + 1]?.[2] > stored[at][2] + PITCH;
   const seats = stored.map(([name, level], at) => ({ number: Number(name), level: levels[level].name, hasAisle: hasAisle(at) }));
-  const [numbering, ascending] = [seats[0].number % 2 ? "odd-left" : "odd-right", seats.toSorted((a, b) => a.number - b.number)];
-  const [across, outwards] = [cut(seats, [1, -1, 2, -2]), cut(ascending, [1])];
+  const numbering = seats[0].number % 2 ? "odd-left" : "odd-right";
+  const ascending = seats.toSorted((a, b) => a.number - b.number);
+  const across = cut(seats, [1, -1, 2, -2]);
+  const outwards = cut(ascending, [1]);
   return centreOf(seats) && outwards.length < across.length ? outwards.map((line) => ({ ...line, numbering })) : across;
 }
 
@@ -42,8 +45,10 @@ function sectionLines({ name: section, rows }, levels) {
   /** @type {{row: string, names: string[], lines: Partial<Line>[]}[]} */
   const groups = [];
   for (const { name, seats } of rows) {
-    const [lines, last] = [rowLines(seats, levels), groups.at(-1)];
-    const [row, names] = [`${last?.names[0]}-${name}`, [...(last?.names ?? []), name]];
+    const lines = rowLines(seats, levels);
+    const last = groups.at(-1);
+    const row = `${last?.names[0]}-${name}`;
+    const names = [...(last?.names ?? []), name];
     if (last && names.length <= ROWS_MAX && isSame([last.lines, names], [lines, rowNames(row)])) Object.assign(last, { row, names });
     else groups.push({ row: name, names: [name], lines });
   }

@@ -11,10 +11,13 @@ import { numbersIn, scaled } from "../values.js";
 /** @typedef {(column: string, message: string) => void} Refuse */
 
 /** The distance between seats, and between rows. Stored plans can only be reopened with the distances that made them. */
-export const [PITCH, ROW_PITCH] = [50, 60];
+export const PITCH = 50;
+export const ROW_PITCH = 60;
 /** The room for a standing area. */
 export const AREA = { width: 6 * PITCH, depth: ROW_PITCH };
-export const [ROW_SEATS_MAX, ROWS_MAX, STANDING_MAX] = [200, 100, 10_000_000];
+export const ROW_SEATS_MAX = 200;
+export const ROWS_MAX = 100;
+export const STANDING_MAX = 10_000_000;
 /** The values of the columns that are chosen from a list. @type {Record<string, string[]>} */
 export const OPTIONS = {
   side: ["centre", "left", "right", "left-half", "right-half"],
@@ -46,7 +49,8 @@ export const seatKey = (section, row, seat) => JSON.stringify([section, row, sea
 
 /** The seats of one line, from its first to its last. @param {Line} line @param {Refuse} refuse @returns {RowSeat[]} */
 function seatsOf({ numbering, ...line }, refuse) {
-  const [parity, gaps] = [["even", "odd"].indexOf(numbering), numbersIn(line.gaps)];
+  const parity = ["even", "odd"].indexOf(numbering);
+  const gaps = numbersIn(line.gaps);
   const [first, last] = /** @type {const} */ (["first", "last"]).map((column) => {
     const number = scaled(line[column]);
     if (number !== null && (parity < 0 || number % 2 === parity)) return number;
@@ -68,7 +72,9 @@ function seatsOf({ numbering, ...line }, refuse) {
  */
 function addLine(parts, line, refuse) {
   for (const column of /** @type {const} */ (["section", "level"])) if (!line[column].trim()) refuse(column, t("c-invalid-missing"));
-  const [name, names, isStanding] = [line.section.trim(), rowNames(line.row), line.numbering === "standing"];
+  const name = line.section.trim();
+  const names = rowNames(line.row);
+  const isStanding = line.numbering === "standing";
   /** @type {Part} */
   const part = parts.get(name) ?? { name, side: line.side, rows: new Map() };
   if (parts.has(name) && (isStanding || part.area)) return refuse("section", t("c-invalid-same-area"));
@@ -123,7 +129,8 @@ function stacked(parts) {
  */
 export function layoutOf(lines, marks) {
   const levels = [...new Set(lines.map(({ level }) => level.trim()).filter(Boolean))];
-  const [parts, errors] = [new Map(), /** @type {Record<string, string>} */ ({})];
+  const parts = new Map();
+  const errors = /** @type {Record<string, string>} */ ({});
   for (const [at, line] of lines.entries()) addLine(parts, line, (column, message) => (errors[`plan/lines/${at}/${column}`] ??= message));
   let reach = 0;
   /** The x of the left end of a row or area. @param {string} side @param {number} width @param {number} middle from the left end */
@@ -138,7 +145,8 @@ export function layoutOf(lines, marks) {
   for (const { name, side, rows, area, y } of stacked([...parts.values()]).sort(inPlanOrder)) {
     const placed = [...rows].map(([row, own], depth) => {
       let x = -PITCH;
-      const [xs, centre] = [own.map((_, at) => (x += own[at - 1]?.hasAisle ? 2 * PITCH : PITCH)), centreOf(own)];
+      const xs = own.map((_, at) => (x += own[at - 1]?.hasAisle ? 2 * PITCH : PITCH));
+      const centre = centreOf(own);
       const left = place(side, x, centre ? (xs[centre - 1] + xs[centre]) / 2 : x / 2);
       const seats = own.map(({ number, level }, at) => {
         const kind = marks[seatKey(name, row, String(number))];

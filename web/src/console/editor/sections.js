@@ -16,7 +16,9 @@ import { bodyOf, colorsIn, PALETTES, usedLevels } from "./form.js";
 
 const CATEGORIES = ["concert", "theatre", "classical", "sport", "conference", "club"];
 const TYPES_MAX = 8;
-const [WHOLE, DECIMAL, TIME] = [{ inputmode: "numeric" }, { inputmode: "decimal" }, { type: "datetime-local" }];
+const WHOLE = { inputmode: "numeric" };
+const DECIMAL = { inputmode: "decimal" };
+const TIME = { type: "datetime-local" };
 
 /** @param {string} prefix @param {string[]} names */
 const optionsOf = (prefix, names) => names.map((name) => [name, t(`c-${prefix}-${name}`)]);

@@ -92,7 +92,8 @@ function Tickets({ event, order, tickets }) {
   const query = affected.map(({ id }) => id).join();
   /** @type {import("../data.js").Read<Schema<"OrderOptions">>} */
   const options = useRead(mayRefund && query ? `/order/${order.id}/options?tickets=${query}` : null);
-  const [amount, reason] = [exact(options.data?.refund), options.data?.refund_refusal];
+  const amount = exact(options.data?.refund);
+  const reason = options.data?.refund_refusal;
   const refund = async (/** @type {Record<string, string>} */ { reason, block }) => {
     await write("POST", `/order/${order.id}/refund`, { tickets: affected.map(({ id }) => id), reason, block: Boolean(block) });
     setTicked([]);

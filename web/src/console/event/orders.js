@@ -14,7 +14,8 @@ import { Order } from "./order.js";
 
 const STATES = ["confirmed", "partially_refunded", "refunded", "cancelled", "charged_back", "awaiting_payment", "failed"];
 const HEAD = ["c-number", "field-name", "field-email", "c-ordered", "c-state", "c-by-payment", "nav-tickets", "c-total"];
-const [TYPING_PAUSE, EXPORT_TIMEOUT_MS] = [250, 300_000];
+const TYPING_PAUSE = 250;
+const EXPORT_TIMEOUT_MS = 300_000;
 
 /** @param {import("../event.js").TabProps} props */
 export const Orders = ({ event, item }) => (item ? html`<${Order} event=${event} id=${item} />` : html`<${Search} event=${event} />`);
@@ -73,7 +74,8 @@ function OtherDates({ event, query }) {
     const dates = (await datesOf(event.series)).filter(({ id, sale }) => sale && id !== event.id);
     return { failed: await forEachDate(dates, search, isWanted), ...found };
   });
-  const [rows, head] = [data?.rows ?? [], ["c-performance", ...HEAD].map((id) => t(id))];
+  const rows = data?.rows ?? [];
+  const head = ["c-performance", ...HEAD].map((id) => t(id));
   const status = data ? t(data.hasMore ? "c-more-matches" : "c-orders-found", { count: rows.length }) : t("c-searching");
   return html`<h2>${t("c-other-dates")}</h2>
     <${Failure} error=${error} retry=${reload} /><${FailedDates} text=${t("c-search-failed")} failed=${data?.failed} retry=${reload} />

@@ -103,7 +103,8 @@ function Rectangle({ sale: { model, selection }, control }) {
     const view = control.current?.view;
     setDrag(null);
     if (!drag || !view) return;
-    const [[x0, y0], [x1, y1]] = [view.toPlan(drag[0], drag[1]), view.toPlan(offsetX, offsetY)];
+    const [x0, y0] = view.toPlan(drag[0], drag[1]);
+    const [x1, y1] = view.toPlan(offsetX, offsetY);
     if (Math.hypot(offsetX - drag[0], offsetY - drag[1]) < 6) {
       const seat = model.seatAt(x1, y1, model.pitch * 0.55);
       return seat >= 0 && selection.toggle(seat);

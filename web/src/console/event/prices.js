@@ -46,7 +46,8 @@ function Correction({ event, level, close }) {
   const parse = new Parser(currency, event.time_zone);
   const price = parse.amount("price", form.price, true);
   const policy = policyBody(form.policy, price, { opens: null, start: event.starts_at }, parse, "policy");
-  const [from, until] = [Date.parse(form.policy.since), Date.parse(event.starts_at)];
+  const from = Date.parse(form.policy.since);
+  const until = Date.parse(event.starts_at);
   const canDraw = policy.type !== "fixed" && Object.keys(parse.errors).length === 0 && from < until;
   const move = (/** @type {string} */ verb) => write("POST", `/event/${event.id}/${verb}`);
   const correct = async () => {

@@ -124,7 +124,8 @@ function Control({ event: { id, time_zone: zone }, draw }) {
 /** @param {{id: string, queue: Schema<"Queue">}} props */
 function Removal({ id, queue }) {
   const people = queue.count === 0 ? "empty" : queue.state === "drained" ? "drained" : "waiting";
-  const [title, text] = [t("command-remove"), t(`command-remove-${people}`)];
+  const title = t("command-remove");
+  const text = t(`command-remove-${people}`);
   const ask = html`<div><${Ask} label=${title} send=${() => write("DELETE", `/event/${id}/queue`)}><p>${text}</p><//></div>`;
   return html`<${Section} id="remove" title=${title} text=${text}>${people !== "waiting" && ask}<//>`;
 }

@@ -96,7 +96,8 @@ export function Reservations({ event, own, show }) {
  */
 export function Collect({ event, reservation, held, close }) {
   const { id, name, note, hold } = reservation;
-  const [path, places] = [`/event/${event.id}`, placesOf(reservation)];
+  const path = `/event/${event.id}`;
+  const places = placesOf(reservation);
   const [ticks, setTicks] = useState(places.map(() => true));
   const chosen = places.filter((_, at) => ticks[at]);
   const send = (/** @type {string} */ route, more = {}) => {

@@ -45,7 +45,8 @@ function Selected({ sale }) {
   const isKept = new Set([...allocated.flatMap((one) => one.seats), ...reserved.flatMap((one) => one.seats.map(({ index }) => index))]);
   const inState = (/** @type {number} */ state) =>
     [...selection.chosen].filter((seat) => seats.states[seat] === state && !isKept.has(seat));
-  const [free, blocked] = [inState(FREE), inState(BLOCKED)];
+  const free = inState(FREE);
+  const blocked = inState(BLOCKED);
   const send = (/** @type {string} */ route, /** @type {object} */ body) =>
     write("POST", `/event/${event.id}/${route}`, body).then(() => selection.clear());
   /** @param {string} label @param {string} route @param {{seats: number[]} & Record<string, unknown>} body @param {object[]} fields */

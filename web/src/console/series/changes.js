@@ -42,7 +42,8 @@ export function isSame(a, b) {
 
 /** What an edit of one date means for the others. @param {EventForm} before @param {EventForm} after @returns {Change[]} */
 export function sharedChanges(before, after) {
-  const [from, to] = [sharedOf(before), sharedOf(after)];
+  const from = sharedOf(before);
+  const to = sharedOf(after);
   // A new start alone also changes the distance to these times.
   if (before.end === after.end) to.times.end = from.times.end;
   if (before.sale.ends === after.sale.ends) to.times.ends = from.times.ends;
@@ -70,9 +71,11 @@ export function applied(own, changes, mustReplace = false) {
   const levels = usedLevels(own.plan).filter(({ name }) => taken.some(({ path }) => path.join() === `prices,${own.currency} ${name}`));
   for (const { name, at } of levels) {
     const { price, ...policy } = prices[`${own.currency} ${name}`];
-    [form.prices[at], form.pricing[at]] = [price, { ...(own.pricing[at] ?? policyForm(undefined, 0)), ...policy }];
+    form.prices[at] = price;
+    form.pricing[at] = { ...(own.pricing[at] ?? policyForm(undefined, 0)), ...policy };
   }
-  const [next, last] = [bodyOf(form), bodyOf(own)];
+  const next = bodyOf(form);
+  const last = bodyOf(own);
   const body = changesOf({ ...next.body, venue: about.venue }, { ...last.body, venue: own.venue.id });
   if (levels.length > 0) Object.assign(body, { prices: next.body.prices, pricing: next.body.pricing });
   const problem = Object.entries(next.errors).find(([field]) => !last.errors[field])?.[1];

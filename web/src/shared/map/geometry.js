@@ -183,9 +183,13 @@ export function stageShape(model) {
   if (!model.focal || model.count === 0) return null;
   const { x, y } = model.focal;
   const band = (model.box.x1 - model.box.x0) * 0.06 + model.pitch * 2;
-  let [left, right, up, down] = [Infinity, Infinity, Infinity, Infinity];
+  let left = Infinity;
+  let right = Infinity;
+  let up = Infinity;
+  let down = Infinity;
   for (let seat = 0; seat < model.count; seat++) {
-    const [dx, dy] = [model.x[seat] - x, model.y[seat] - y];
+    const dx = model.x[seat] - x;
+    const dy = model.y[seat] - y;
     if (Math.abs(dy) < band) {
       if (dx < 0) left = Math.min(left, -dx);
       else right = Math.min(right, dx);

@@ -131,10 +131,12 @@ export class SeatModel {
    */
   placeArea(area, all) {
     const side = Math.max(Math.sqrt(Math.max(1, area.capacity)) * this.pitch * 0.55, this.pitch * 7);
-    const [half, tall] = [side * 0.8, side * 0.4];
+    const half = side * 0.8;
+    const tall = side * 0.4;
     let share = 1;
     for (let seat = 0; seat < this.count; seat++) {
-      const [dx, dy] = [Math.abs(this.x[seat] - area.x), Math.abs(this.y[seat] - area.y)];
+      const dx = Math.abs(this.x[seat] - area.x);
+      const dy = Math.abs(this.y[seat] - area.y);
       share = Math.min(share, Math.max((dx - this.pitch) / half, (dy - this.pitch) / tall));
     }
     for (const { x, y } of all) share = Math.min(share, 0.47 * Math.max(Math.abs(x - area.x) / half, Math.abs(y - area.y) / tall) || 1);
@@ -169,7 +171,10 @@ export class SeatModel {
         for (let at = grid.start[cell]; at < grid.start[cell + 1]; at++) {
           const seat = grid.items[at];
           const distance = (this.x[seat] - x) ** 2 + (this.y[seat] - y) ** 2;
-          if (distance <= nearest) [best, nearest] = [seat, distance];
+          if (distance <= nearest) {
+            best = seat;
+            nearest = distance;
+          }
         }
       }
     }
@@ -182,7 +187,8 @@ export class SeatModel {
    * @param {import("./geometry.js").Box} box
    */
   isClearFor(section, { x0, x1, y0, y1 }) {
-    const [y, reach] = [(y0 + y1) / 2, (y1 - y0) / 2 + this.pitch * 0.5];
+    const y = (y0 + y1) / 2;
+    const reach = (y1 - y0) / 2 + this.pitch * 0.5;
     for (let x = x0; x < x1 + reach / 2; x += reach / 2) if (this.seatAt(Math.min(x, x1), y, reach) >= 0) return false;
     const nearest = this.seatAt((x0 + x1) / 2, y, x1 - x0 + this.pitch * 2);
     return nearest >= 0 && this.section[nearest] === section;
@@ -236,7 +242,10 @@ export class SeatModel {
       for (let other = range.first; other < range.first + range.count; other++) {
         if (other === seat || this.level[other] !== this.level[seat] || !free(other)) continue;
         const distance = (this.x[other] - this.x[seat]) ** 2 + (this.y[other] - this.y[seat]) ** 2;
-        if (distance < nearest) [best, nearest] = [other, distance];
+        if (distance < nearest) {
+          best = other;
+          nearest = distance;
+        }
       }
       if (best >= 0) return best;
     }

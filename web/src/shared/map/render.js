@@ -98,7 +98,8 @@ export class SeatMap {
     const { ctx, view, model } = this;
     if (!model.stage) return;
     const [x, y] = view.toScreen(model.stage.x, model.stage.y);
-    const [half, tall] = [(model.stage.width * view.scale) / 2, (model.stage.height * view.scale) / 2];
+    const half = (model.stage.width * view.scale) / 2;
+    const tall = (model.stage.height * view.scale) / 2;
     // A stage is narrower on the side of the audience.
     const inset = model.stage.surrounded ? 0 : Math.min(tall * 0.6, half * 0.2);
     const front = model.stage.y < (model.box.y0 + model.box.y1) / 2 ? tall : -tall;
@@ -188,10 +189,12 @@ export class SeatMap {
     for (const section of model.sections) {
       if (!this.sees(section.box)) continue;
       for (let seat = section.first; seat < section.first + section.count; seat++) {
-        const [x, y] = [model.x[seat], model.y[seat]];
+        const x = model.x[seat];
+        const y = model.y[seat];
         if (x < box.x0 - model.pitch || x > box.x1 + model.pitch || y < box.y0 - model.pitch || y > box.y1 + model.pitch) continue;
         const [sx, sy] = view.toScreen(x, y);
-        const [state, level] = [seats.states[seat], model.level[seat]];
+        const state = seats.states[seat];
+        const level = model.level[seat];
         paintSeat(ctx, sx, sy, r, { state, level, kind: model.kind[seat] }, look);
         if (view.seatPixels < 30 || state !== FREE || look.dimmed[level]) continue;
         this.text(model.names[seat], sx, sy, model.names[seat].length > 2 ? 11 : 12, inkOn(look.colors[level]), 600);
@@ -203,7 +206,8 @@ export class SeatMap {
     const { ctx, view, model } = this;
     for (const [index, area] of model.areas.entries()) {
       const [x, y] = view.toScreen(area.x, area.y);
-      const [width, height] = [area.width * view.scale, area.height * view.scale];
+      const width = area.width * view.scale;
+      const height = area.height * view.scale;
       const label = this.labels.area(index);
       ctx.fillStyle = this.ground(label.level).fill;
       ctx.fillRect(x - width / 2, y - height / 2, width, height);
@@ -216,11 +220,13 @@ export class SeatMap {
     const { view, model } = this;
     const taken = [...model.areas, ...(model.stage ? [model.stage] : [])].map(boxAround);
     const meets = (/** @type {Box} */ a, /** @type {Box} */ b) => a.x0 < b.x1 && b.x0 < a.x1 && a.y0 < b.y1 && b.y0 < a.y1;
-    const [screen, rowNames] = [view.visible(), view.seatPixels >= DIRECT ? model.pitch * 0.6 : 0];
+    const screen = view.visible();
+    const rowNames = view.seatPixels >= DIRECT ? model.pitch * 0.6 : 0;
     for (const [index, { name, box, cx, cy }] of model.sections.entries()) {
       if (!this.sees(box)) continue;
       const text = `${name}, ${this.labels.section(index).text}`;
-      const [width, height] = [(this.measure(text, 12) + 8) / view.scale, 16 / view.scale];
+      const width = (this.measure(text, 12) + 8) / view.scale;
+      const height = 16 / view.scale;
       const spots = [
         [cx, box.y1 + height / 2],
         [cx, box.y0 - height / 2],
@@ -252,7 +258,8 @@ export class SeatMap {
         const [seen] = this.seatsInView(model.rows[index]);
         const [dx, dy] = count > 1 ? [model.x[first] - model.x[first + 1], model.y[first] - model.y[first + 1]] : [-1, 0];
         const reach = (model.pitch * 0.9) / (Math.hypot(dx, dy) || 1);
-        const [x, y] = [model.x[first] + dx * reach, model.y[first] + dy * reach];
+        const x = model.x[first] + dx * reach;
+        const y = model.y[first] + dy * reach;
         if (seen > first) this.tag(name, ...view.toScreen(model.x[seen - 1], model.y[seen - 1]));
         else if (seen === first && model.seatAt(x, y, model.pitch * 0.7) < 0) this.tag(name, ...view.toScreen(x, y));
       }
@@ -261,7 +268,8 @@ export class SeatMap {
 
   /** The seats of a row or section that are on the canvas. @param {{first: number, count: number}} range */
   seatsInView({ first, count }) {
-    const [{ x, y }, { x0, x1, y0, y1 }] = [this.model, this.view.visible()];
+    const { x, y } = this.model;
+    const { x0, x1, y0, y1 } = this.view.visible();
     return Array.from({ length: count }, (_, at) => first + at).filter((at) => x[at] > x0 && x[at] < x1 && y[at] > y0 && y[at] < y1);
   }
 

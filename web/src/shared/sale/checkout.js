@@ -111,7 +111,9 @@ export class Checkout {
     this.enter("holding");
     try {
       const hold = await this.sendHold(body);
-      [this.intent, this.ended, this.accepted] = [null, null, null];
+      this.intent = null;
+      this.ended = null;
+      this.accepted = null;
       this.keep(hold);
       this.enter("held");
       return null;
@@ -153,7 +155,8 @@ export class Checkout {
       expect_total: this.accepted ?? { ...ended.total, amount: ended.total.amount + reduction },
     });
     if (refusal?.code === "price_changed") {
-      [this.ended, this.accepted] = [{ ...ended, total: refusal.problem.total }, refusal.problem.total];
+      this.ended = { ...ended, total: refusal.problem.total };
+      this.accepted = refusal.problem.total;
       this.changed();
     }
     if (this.hold && this.typesOf(ended).some(Boolean)) await this.setTypes(this.typesOf(ended));
@@ -173,7 +176,8 @@ export class Checkout {
   /** Chooses the ticket types. One request runs at a time, so the last choice wins. @param {Types | null} [types] none tries again */
   async setTypes(types = this.wanted) {
     if (this.isFixed()) return;
-    [this.wanted, this.typesError] = [types, null];
+    this.wanted = types;
+    this.typesError = null;
     this.changed();
     if (this.isRetyping) return;
     this.isRetyping = true;
@@ -193,7 +197,8 @@ export class Checkout {
     } catch (error) {
       this.typesError = error;
       if (!(error instanceof ApiError) || error.unknown || error.isTemporary) return;
-      [this.wanted, this.retyping] = [null, null];
+      this.wanted = null;
+      this.retyping = null;
       await this.look();
     }
   }
@@ -298,7 +303,11 @@ export class Checkout {
 
   /** Ignores the stored hold if it is not this one. @param {string} id */
   expect(id) {
-    if (this.hold && this.hold.id !== id) [this.hold, this.intent, this.phase] = [null, null, "choosing"];
+    if (this.hold && this.hold.id !== id) {
+      this.hold = null;
+      this.intent = null;
+      this.phase = "choosing";
+    }
   }
 
   /**
@@ -367,7 +376,11 @@ export class Checkout {
   /** Forgets a hold. The store may have a newer one, from another tab. @param {string | undefined} id */
   forget(id) {
     if (stored(this.store, this.place).hold?.id === id) this.store.removeItem(this.place);
-    [this.hold, this.intent, this.wanted, this.retyping, this.typesError] = [null, null, null, null, null];
+    this.hold = null;
+    this.intent = null;
+    this.wanted = null;
+    this.retyping = null;
+    this.typesError = null;
   }
 
   /** @param {Hold} hold */

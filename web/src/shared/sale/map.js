@@ -93,7 +93,8 @@ function HoverCard({ sale, hit, x, y, width }) {
     const section = sectionText(model.place(hit.seat).section);
     lines = [placesText([model.place(hit.seat)]), `${section}, ${seatText(sale, hit.seat)}`];
   } else if (hit.kind === "section") {
-    const [level, count] = [sale.cheapestInSection(hit.section), sale.seats.free[hit.section]];
+    const level = sale.cheapestInSection(hit.section);
+    const count = sale.seats.free[hit.section];
     const price =
       level < 0 ? t("sale-sold-out") : t("free-from", { count, amount: prices.of(level).amount, price: money(prices.of(level)) });
     lines = [sectionText(model.sections[hit.section].name), price];

@@ -2,7 +2,9 @@
 
 import { FREE } from "../map/state.js";
 
-const [ACCESSIBLE, COMPANION, RESTRICTED] = [1, 2, 3];
+const ACCESSIBLE = 1;
+const COMPANION = 2;
+const RESTRICTED = 3;
 const OFFERS_MAX = 6;
 
 /**
@@ -111,7 +113,8 @@ function bestInRow(model, states, amounts, { quantity, maxPrice, accessible, see
     for (let first = begin; first + quantity <= end; first++) {
       const leavesSingle = first - begin === 1 || end - first - quantity === 1;
       if (!accessible && leavesSingle && end - begin !== quantity + 1) continue;
-      let [level, cost] = [model.level[first], 0];
+      let level = model.level[first];
+      let cost = 0;
       for (let seat = first; seat < first + quantity; seat++) {
         if (amounts[model.level[seat]] > amounts[level]) level = model.level[seat];
         cost += luck * Math.sqrt((model.x[seat] - focal.x) ** 2 + (model.y[seat] - focal.y) ** 2);

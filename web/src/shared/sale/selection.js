@@ -149,7 +149,11 @@ export class Selection {
     const sent = this.checkout.holdWith(promo ? { ...body, promo } : body);
     this.save();
     const refusal = await sent;
-    if (this.checkout.hold) [this.chosen, this.areas, this.promo] = [new Set(), new Map(), ""];
+    if (this.checkout.hold) {
+      this.chosen = new Set();
+      this.areas = new Map();
+      this.promo = "";
+    }
     this.save();
     if (refusal) this.refused(refusal);
     return refusal;

@@ -24,7 +24,8 @@ export function Areas({ event }) {
     </div>`;
   }
   const line = (/** @type {import("../../shared/map/model.js").Area} */ { name, level }, /** @type {number} */ area) => {
-    const [free, value] = [sale.freeIn(area), selection.areas.get(area) ?? 0];
+    const free = sale.freeIn(area);
+    const value = selection.areas.get(area) ?? 0;
     const set = (/** @type {number} */ quantity) => selection.setArea(area, quantity);
     const note = free === 0 ? t("sale-sold-out") : free <= FEW && html`<span class="signal">${t("sale-few", { count: free })}</span>`;
     return html`<li class="line">

@@ -161,7 +161,8 @@ export function Advice({ sale, advice: { text, isUrgent, action } }) {
   const isQuestion = sale.selection.advice?.kind === "wheelchair";
   // A question gets the focus. The focus goes back when the advice is closed.
   useLayoutEffect(() => {
-    const [before, own] = [document.activeElement, node.current];
+    const before = document.activeElement;
+    const own = node.current;
     if (isQuestion) own?.querySelector("button")?.focus();
     return () => {
       const isLost = own?.contains(document.activeElement) || document.activeElement === document.body;

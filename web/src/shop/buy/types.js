@@ -31,7 +31,9 @@ export function TicketTypes({ event: { ticket_types: types = [] }, hold, checkou
   const names = checkout.wanted ?? checkout.typesOf(hold);
   if (!hold.tickets || !(types.some(({ active }) => active) || names.some(Boolean))) return null;
   if (hold.discount?.amount) return html`<p class="hint">${t("types-no-code")}</p>`;
-  const [isFixed, labels, { typesError }] = [checkout.isFixed(), labelsOf(hold), checkout];
+  const isFixed = checkout.isFixed();
+  const labels = labelsOf(hold);
+  const { typesError } = checkout;
   const error = !isFixed && refusalOf(typesError, types);
   const retry = checkout.wanted ? () => checkout.setTypes() : undefined;
   const field = (/** @type {NonNullable<Hold["tickets"]>[number]} */ ticket, /** @type {number} */ at) => {

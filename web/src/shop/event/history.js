@@ -59,7 +59,8 @@ function useChanges(event, { level, version }) {
           `/event/${event}/price/history?level=${level}&limit=100${cursor && `&cursor=${encodeURIComponent(cursor)}`}`,
         );
         if (!page.next_cursor) return setRead({ full, last: page.data, cursor });
-        [full, cursor] = [[...full, ...page.data], page.next_cursor];
+        full = [...full, ...page.data];
+        cursor = page.next_cursor;
       }
     });
   useEffect(() => void load(), [version]);
@@ -76,7 +77,9 @@ function Chart({ event, level }) {
   const first = changes[0]?.from ?? price.amount;
   // The organiser may have moved the bounds since.
   const amounts = [floor.amount, ceiling.amount, first, ...changes.map(({ to }) => to)];
-  const [low, high, now] = [Math.min(...amounts), Math.max(...amounts), api.now()];
+  const low = Math.min(...amounts);
+  const high = Math.max(...amounts);
+  const now = api.now();
   const since = changes[0] ? Date.parse(changes[0].at) : now;
   const x = (/** @type {string} */ at) => 5 + Math.min(1, (Date.parse(at) - since) / Math.max(1, now - since)) * 95;
   const y = (/** @type {number} */ amount) => 100 - ((amount - low) / (high - low)) * 100;

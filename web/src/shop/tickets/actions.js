@@ -35,7 +35,8 @@ export function Actions({ ticket, wallet }) {
   const [said, setSaid] = useState("");
   const { error, run } = useAction();
   const { id, state, code, event } = ticket;
-  const [path, close] = [`/user/ticket/${id}`, () => setOpen(null)];
+  const path = `/user/ticket/${id}`;
+  const close = () => setOpen(null);
   const { refund, transferable, terms } = useOptions(ticket, wallet);
 
   const [friend, setFriend] = useState("");

@@ -7,8 +7,10 @@ import { fetchTickets, storedTickets, storeTickets } from "./wallet.js";
 /** @import { Ticket } from "./wallet.js" */
 /** @typedef {ReturnType<typeof useTickets>} Wallet */
 
-/** The pause between reads, in milliseconds: while something is about to change, and otherwise. */
-const [SOON, LATER] = [1200, 15_000];
+/** The pause between reads, in milliseconds, while something is about to change. */
+const SOON = 1200;
+/** The pause at other times. */
+const LATER = 15_000;
 
 /** How long a change is awaited at the quick rate, in milliseconds. */
 const PATIENCE = 60_000;

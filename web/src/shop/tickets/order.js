@@ -56,7 +56,8 @@ function Paid({ order }) {
 function Going({ order, tickets }) {
   const [open, setOpen] = useState("");
   const [{ id, event }] = tickets;
-  const [{ email = "", role = "" } = {}, close] = [session.user ?? undefined, () => setOpen("")];
+  const { email = "", role = "" } = session.user ?? {};
+  const close = () => setOpen("");
   useEffect(() => announce(t("order-paid")), []);
   return html`<div class="going">
       <div class="band tinted" style=${colorsOf(event)}>

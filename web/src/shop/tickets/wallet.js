@@ -55,7 +55,8 @@ export async function fetchTickets(api, known) {
 async function readTickets(api, known, query) {
   /** @type {Ticket[]} */
   const fresh = [];
-  let [cursor, isComplete] = ["", true];
+  let cursor = "";
+  let isComplete = true;
   do {
     /** @type {List<Ticket> & {complete?: boolean}} */
     const page = await api.get(`/user/ticket?limit=100&expand=event${query}${cursor && `&cursor=${encodeURIComponent(cursor)}`}`, {
